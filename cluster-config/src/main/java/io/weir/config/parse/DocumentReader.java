@@ -48,7 +48,7 @@ public final class DocumentReader {
             throw new SyntaxException(Position.START, message);
         }
         boolean named = fileName.toLowerCase(Locale.ROOT).endsWith(".json");
-        boolean json = named || text.stripLeading().startsWith("{");
+        boolean json = named || DocumentText.isJson(text);
         return json ? JsonTree.read(text, mistakes, lists) : YamlTree.read(text, mistakes, lists);
     }
 

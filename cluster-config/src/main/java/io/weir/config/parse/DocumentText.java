@@ -1,16 +1,12 @@
 package io.weir.config.parse;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.weir.protocol.hash.Sha256;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -46,16 +42,9 @@ public final class DocumentText {
         HIDDEN
     }
 
-    /** A revision's identity: lower-case hex SHA-256 of its text in UTF-8. */
-    public static String hashOf(String text) {
-        return hashOf(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    /** The same of its bytes. */
-    public static String hashOf(ByteBuffer text) {
-        MessageDigest sha256 = Sha256.digest();
-        sha256.update(text);
-        return HexFormat.of().formatHex(sha256.digest());
+    /** Without the byte-order mark that some editors write. */
+    public static String withoutMark(String text) {
+        return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
     /** Whether it is read as JSON; otherwise it is YAML. */
@@ -115,7 +104,7 @@ public final class DocumentText {
         return new Tree.Scalar(secret.at(), HIDDEN, Tree.Scalar.Form.TEXT);
     }
 
-    private static Tree with(Tree tree, String field, java.util.function.UnaryOperator<Tree> change) {
+    private static Tree with(Tree tree, String field, UnaryOperator<Tree> change) {
         if (!(tree instanceof Tree.Mapping mapping) || !mapping.entries().containsKey(field)) {
             return tree;
         }

@@ -13,7 +13,6 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -45,24 +44,6 @@ final class JsonValues {
         }
     }
 
-    /** What {@link #text} wrote, as maps, lists and values. */
-    static Map<?, ?> object(String json) {
-        try {
-            return MAPPER.readValue(json, Map.class);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("what was written as JSON is JSON", e);
-        }
-    }
-
-    /** What {@link #text} wrote, whatever it is. */
-    static Object value(String json) {
-        try {
-            return MAPPER.readValue(json, Object.class);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("what was written as JSON is JSON", e);
-        }
-    }
-
     /** The texts in what {@link #text} wrote, names of members not among them. */
     static List<String> texts(String json) {
         List<String> texts = new ArrayList<>();
@@ -79,11 +60,6 @@ final class JsonValues {
             texts.add(node.textValue());
         }
         node.forEach(child -> texts(child, texts));
-    }
-
-    /** A text as it is quoted in JSON. */
-    static String quoted(String text) {
-        return NODES.textNode(text).toString();
     }
 
     private JsonNode value(Tree tree, Path path) {

@@ -23,8 +23,7 @@ public final class NamedFiles {
      */
     public static String text(String setting, Path file) throws IOException {
         try {
-            String text = Files.readString(file);
-            return text.startsWith("\ufeff") ? text.substring(1) : text; // a byte-order mark, as some editors write it
+            return DocumentText.withoutMark(Files.readString(file));
         } catch (IOException e) {
             throw new IOException(setting + ": " + unreadable(file, e), e);
         }

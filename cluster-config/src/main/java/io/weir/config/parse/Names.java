@@ -1,10 +1,10 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.EnumWords;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Which names a document declares and which it refers to. */
@@ -19,7 +19,7 @@ final class Names {
         CERTIFICATE;
 
         String word() {
-            return name().toLowerCase(Locale.ROOT);
+            return EnumWords.of(this);
         }
     }
 

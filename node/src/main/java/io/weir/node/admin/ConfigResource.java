@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.config.model.EnumWords;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ConfigurationSchema;
@@ -20,7 +21,6 @@ import io.weir.protocol.http.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +105,7 @@ final class ConfigResource {
                                 .map(one -> new RevisionsReport.Revision(
                                         one.id(),
                                         one.number(),
-                                        one.state().name().toLowerCase(Locale.ROOT),
+                                        EnumWords.of(one.state()),
                                         Instant.ofEpochMilli(one.atMillis()).toString(),
                                         one.author()))
                                 .toList())));

@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.config.parse.DocumentText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -41,8 +42,7 @@ final class DocumentBody {
 
     private static String text(HttpEntity.Strict entity) {
         try {
-            String text = decoded(entity.getData().toArrayUnsafe());
-            return text.startsWith("\ufeff") ? text.substring(1) : text; // a byte-order mark, as some editors write it
+            return DocumentText.withoutMark(decoded(entity.getData().toArrayUnsafe()));
         } catch (CharacterCodingException e) {
             throw Refusal.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
         }

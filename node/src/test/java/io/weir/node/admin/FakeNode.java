@@ -3,7 +3,6 @@ package io.weir.node.admin;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentReader;
-import io.weir.config.parse.DocumentText;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.state.AdminIssuer;
@@ -15,6 +14,7 @@ import io.weir.node.state.TrafficDesk;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.NodeReport;
 import io.weir.protocol.admin.SessionsView;
+import io.weir.protocol.hash.Sha256;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
     volatile byte[] lastKey = new byte[0];
 
     FakeNode() {
-        live = new Live(12, DocumentText.hashOf(DOCUMENT), Configuration.of(DOCUMENT));
+        live = new Live(12, Sha256.hex(DOCUMENT), Configuration.of(DOCUMENT));
     }
 
     AdminPorts ports() {

@@ -4,7 +4,7 @@ package io.weir.protocol.cluster;
  * One revision of the gateway document and the one it was made from.
  *
  * @param number from 1; 0: no document yet
- * @param hash lower-case hex SHA-256 of the canonical document; empty for number 0
+ * @param hash lower-case hex SHA-256 of the text in UTF-8; empty for number 0
  * @param base the number of the revision that was live before
  * @param baseHash that revision's hash
  * @param atMillis when it was proposed, by the writer's wall clock

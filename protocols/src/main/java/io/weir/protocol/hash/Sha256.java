@@ -1,5 +1,6 @@
 package io.weir.protocol.hash;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -44,6 +45,13 @@ public final class Sha256 {
     /** Of the text in UTF-8, in lower-case hex. */
     public static String hex(String text) {
         return HexFormat.of().formatHex(of(text));
+    }
+
+    /** Of what remains in the buffer, in lower-case hex. */
+    public static String hex(ByteBuffer bytes) {
+        MessageDigest digest = digest();
+        digest.update(bytes);
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     /** Of {@code buffer[start, end)}, without allocating: the thread's next call overwrites the returned array. */

@@ -4,7 +4,6 @@ import io.weir.config.change.Change;
 import io.weir.config.change.DocumentDiff;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentText;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
 import io.weir.config.size.HeapFullException;
@@ -14,6 +13,7 @@ import io.weir.node.state.Stager;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigAgentMessage.Chunk;
 import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -155,7 +155,7 @@ final class AgentWork {
         return part(hash, source, 0, new ByteArrayOutputStream()).thenApplyAsync(text -> checked(text, hash), blocking);
     }
 
-    private CompletionStage<String> part(
+    private CompletionStage<byte[]> part(
             String hash, ActorRef<ConfigAgentMessage> source, int index, ByteArrayOutputStream before) {
         CompletionStage<Chunk> asked = AskPattern.ask(
                 source, replyTo -> new ConfigAgentMessage.Fetch(hash, index, replyTo), CHUNK_WAIT, system.scheduler());
@@ -166,15 +166,15 @@ final class AgentWork {
             before.writeBytes(chunk.bytes());
             return index + 1 < chunk.count()
                     ? part(hash, source, index + 1, before)
-                    : CompletableFuture.completedStage(before.toString(StandardCharsets.UTF_8));
+                    : CompletableFuture.completedStage(before.toByteArray());
         });
     }
 
-    private static String checked(String text, String hash) {
-        if (!DocumentText.hashOf(text).equals(hash)) {
+    private static String checked(byte[] text, String hash) {
+        if (!Sha256.hex(text).equals(hash)) {
             throw new IllegalStateException("the document arrived damaged");
         }
-        return text;
+        return new String(text, StandardCharsets.UTF_8);
     }
 
     private CompletionStage<Held> stage(ConfigMark mark, String text, boolean decided) {

@@ -14,6 +14,7 @@ import io.weir.protocol.cluster.ConfigWriterMessage;
 import io.weir.protocol.cluster.ConfigWriterMessage.Decided;
 import io.weir.protocol.cluster.ConfigWriterMessage.Propose;
 import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -165,11 +166,12 @@ public final class ConfigControl implements ConfigDesk {
         GatewayDocument document = configuration.document();
         return CompletableFuture.supplyAsync(() -> text(configuration), blocking)
                 .thenCompose(text -> {
-                    String hash = DocumentText.hashOf(text);
+                    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+                    String hash = Sha256.hex(bytes);
                     Live before = board.live();
                     long until = System.nanoTime() + patience(text, document).toNanos();
                     board.propose(hash, document);
-                    agent.tell(new AgentCommand.Offer(hash, text.getBytes(StandardCharsets.UTF_8)));
+                    agent.tell(new AgentCommand.Offer(hash, bytes));
                     Proposal proposal = new Proposal(hash, dryRun, initial, author, until);
                     CompletionStage<Decided> decided =
                             ifMatch < 0 ? decide(proposal, before.revision(), true) : decide(proposal, ifMatch, false);

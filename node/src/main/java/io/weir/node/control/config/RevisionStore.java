@@ -1,9 +1,9 @@
 package io.weir.node.control.config;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.weir.config.parse.DocumentText;
 import io.weir.node.state.PrivateFiles;
 import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -217,7 +217,7 @@ final class RevisionStore {
         int from = HASH_CHARACTERS + 1;
         if (bytes.length < from
                 || bytes[HASH_CHARACTERS] != '\n'
-                || !DocumentText.hashOf(ByteBuffer.wrap(bytes, from, bytes.length - from))
+                || !Sha256.hex(ByteBuffer.wrap(bytes, from, bytes.length - from))
                         .equals(new String(bytes, 0, HASH_CHARACTERS, StandardCharsets.ISO_8859_1))) {
             throw new IOException(file + " is damaged; remove " + file.getParent()
                     + " to let this node fetch the document from the cluster again");
@@ -228,8 +228,7 @@ final class RevisionStore {
     private void write(Path target, String text) throws IOException {
         Path fresh = directory.resolve(target.getFileName() + ".new");
         ByteBuffer content = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        ByteBuffer seal =
-                ByteBuffer.wrap((DocumentText.hashOf(content.duplicate()) + "\n").getBytes(StandardCharsets.US_ASCII));
+        ByteBuffer seal = ByteBuffer.wrap((Sha256.hex(content.duplicate()) + "\n").getBytes(StandardCharsets.US_ASCII));
         try (FileChannel channel = FileChannel.open(
                 fresh,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),

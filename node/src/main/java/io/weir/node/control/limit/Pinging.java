@@ -2,6 +2,7 @@ package io.weir.node.control.limit;
 
 import io.weir.node.control.limit.OwnedPartitions.Owned;
 import io.weir.node.control.sharding.PartitionExtractor;
+import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.Limit;
@@ -23,7 +24,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -91,7 +91,7 @@ final class Pinging {
     }
 
     private ActorRef<LimitDeskMessage> peer(Member member) {
-        return ActorRefResolver.get(system).resolveActorRef(member.address() + "/system/" + WIRE);
+        return SystemActors.on(system, member.address(), WIRE);
     }
 
     private void retireIfLeaving() {

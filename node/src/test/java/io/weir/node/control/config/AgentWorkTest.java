@@ -2,9 +2,9 @@ package io.weir.node.control.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentText;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AgentWorkTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final String TEXT = "weir: 1 # no more\n";
-    private static final ConfigMark MARK = new ConfigMark(5, DocumentText.hashOf(TEXT), 4, "d", 0, "test");
+    private static final ConfigMark MARK = new ConfigMark(5, Sha256.hex(TEXT), 4, "d", 0, "test");
 
     @TempDir
     private Path directory;

@@ -3,11 +3,11 @@ package io.weir.node.control.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentText;
 import io.weir.node.state.ConfigDesk.Outcome;
 import io.weir.node.testkit.Await;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.protocol.cluster.ConfigMark;
+import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,6 +90,6 @@ final class ConfigNodes {
     }
 
     static String hash(String upstream) {
-        return DocumentText.hashOf(document(upstream).text());
+        return Sha256.hex(document(upstream).text());
     }
 }
