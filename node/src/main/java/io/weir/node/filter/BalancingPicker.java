@@ -4,9 +4,9 @@ import io.weir.config.balance.Balancer;
 import io.weir.config.model.Sticky;
 import io.weir.node.decide.balance.Rendezvous;
 import io.weir.node.state.CookieSigner;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.FilterContext;
 import io.weir.node.state.LoopLoad;
 import io.weir.node.state.UpstreamPlan;
 import java.util.Arrays;
@@ -56,7 +56,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
 
     @Override
     public @Nullable EndpointPlan pick(
-            UpstreamPlan upstream, FilterContext exchange, LoopLoad loopLoad, long excludedMask, int random) {
+            UpstreamPlan upstream, CoreContext exchange, LoopLoad loopLoad, long excludedMask, int random) {
         endpoints = upstream.endpoints();
         load = loopLoad;
         boolean panic = Eligibility.panic(upstream);
@@ -106,7 +106,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         return serves ? endpoints[index] : null;
     }
 
-    private @Nullable String cookieSession(UpstreamPlan upstream, Sticky.Cookie cookie, FilterContext exchange) {
+    private @Nullable String cookieSession(UpstreamPlan upstream, Sticky.Cookie cookie, CoreContext exchange) {
         String value = Cookies.value(exchange.head(), cookie.name());
         return value == null ? null : signer.verify(upstream.name(), value);
     }
@@ -129,7 +129,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
     }
 
     /** A request without the key goes anywhere. */
-    private long key(Turns state, FilterContext exchange) {
+    private long key(Turns state, CoreContext exchange) {
         KeyReader reader = state.key;
         if (reader != null) {
             byte[] array = reader.array(exchange);

@@ -18,7 +18,7 @@ final class DropFieldsFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         for (FieldName field : fields) {
-            exchange.dropRequestField(field);
+            exchange.request().removeClientHeader(field);
         }
         return Outcome.CONTINUE;
     }

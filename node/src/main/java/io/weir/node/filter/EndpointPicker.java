@@ -1,5 +1,6 @@
 package io.weir.node.filter;
 
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.FilterContext;
 import io.weir.node.state.LoopLoad;
@@ -17,7 +18,7 @@ public interface EndpointPicker {
      * @param random uniformly drawn from all ints
      */
     @Nullable
-    EndpointPlan pick(UpstreamPlan upstream, FilterContext exchange, LoopLoad load, long excludedMask, int random);
+    EndpointPlan pick(UpstreamPlan upstream, CoreContext exchange, LoopLoad load, long excludedMask, int random);
 
     /**
      * The same for a connection that carries no requests: the balancer's choice.

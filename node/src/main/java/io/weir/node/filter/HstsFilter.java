@@ -25,7 +25,7 @@ final class HstsFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         if (exchange.isSecure()) {
-            exchange.addResponseLine(line, 0, line.length);
+            exchange.response().addLine(line, 0, line.length);
         }
         return Outcome.CONTINUE;
     }

@@ -32,8 +32,8 @@ final class HttpsRedirectFilter implements Filter {
         if (head.hostStart() == head.hostEnd()) {
             exchange.deny(NO_HOST);
         } else {
-            exchange.addResponseField("Location", location(head));
-            exchange.answer(status, "", NOTHING);
+            exchange.response().addHeader("Location", location(head));
+            exchange.response().send(status, "", NOTHING);
         }
         return Outcome.ANSWERED;
     }

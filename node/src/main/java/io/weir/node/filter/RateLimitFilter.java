@@ -58,15 +58,15 @@ final class RateLimitFilter implements Filter {
 
     private static Outcome conclude(
             FilterContext exchange, RateLimitTerms terms, Limiter.Admission admission, LimitAnswer answer) {
-        exchange.addResponseLine(terms.policyLine, 0, terms.policyLine.length);
+        exchange.response().addLine(terms.policyLine, 0, terms.policyLine.length);
         long resetSeconds = ceilSeconds(answer.resetNanos());
         FieldLine line = SCRATCH.get().line;
         line.begin(terms.lineStart).number(answer.remaining()).text(";t=").number(resetSeconds);
-        exchange.addResponseLine(line.bytes(), 0, line.length());
+        exchange.response().addLine(line.bytes(), 0, line.length());
         if (admission == Limiter.Admission.ADMITTED) {
             return Outcome.CONTINUE;
         }
-        exchange.addResponseField("Retry-After", Long.toString(Math.max(1, resetSeconds)));
+        exchange.response().addHeader("Retry-After", Long.toString(Math.max(1, resetSeconds)));
         exchange.deny(LIMITED);
         return Outcome.ANSWERED;
     }

@@ -17,7 +17,7 @@ final class RequestIdFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        exchange.identifyRequest(header, trust);
+        exchange.request().setRequestIdHeader(header, trust);
         return Outcome.CONTINUE;
     }
 }

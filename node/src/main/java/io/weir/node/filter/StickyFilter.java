@@ -1,6 +1,7 @@
 package io.weir.node.filter;
 
 import io.weir.config.model.Sticky;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Filter;
 import io.weir.node.state.FilterContext;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,13 +44,9 @@ final class StickyFilter implements Filter {
     }
 
     @Override
-    public Outcome onRequest(FilterContext exchange) {
-        UpstreamPlan upstream = exchange.target();
-        if (upstream == null) {
-            upstream =
-                    exchange.route().targets().pick(ThreadLocalRandom.current().nextInt());
-            exchange.chooseTarget(upstream);
-        }
+    public Outcome onRequest(FilterContext context) {
+        CoreContext exchange = CoreContext.of(context);
+        UpstreamPlan upstream = exchange.upstream();
         Sticky.Learned learned = learned(upstream);
         KeyReader reader = learned == null ? null : readers.get(learned);
         String key = reader == null ? null : text(reader, exchange);
@@ -75,7 +71,7 @@ final class StickyFilter implements Filter {
 
     /** When the owner holds on to an endpoint that is lost here, it is told so, once. */
     private void assign(
-            FilterContext exchange,
+            CoreContext exchange,
             UpstreamPlan upstream,
             String key,
             String proposed,
@@ -92,7 +88,7 @@ final class StickyFilter implements Filter {
         });
     }
 
-    private static @Nullable String text(KeyReader reader, FilterContext exchange) {
+    private static @Nullable String text(KeyReader reader, CoreContext exchange) {
         byte[] array = reader.array(exchange);
         long range = reader.range(exchange, array);
         if (range == KeyReader.NONE) {

@@ -1,6 +1,7 @@
 package io.weir.node.filter;
 
 import io.weir.config.model.WebSocketPolicy;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.Filter;
 import io.weir.node.state.FilterContext;
 import io.weir.protocol.http.Problem;
@@ -18,7 +19,7 @@ record WebSocketFilter(WebSocketPolicy policy) implements Filter {
             exchange.deny(REFUSED);
             return Outcome.ANSWERED;
         }
-        exchange.boundTunnel(policy.idle(), policy.lifetime());
+        CoreContext.of(exchange).limitTunnel(policy.idle(), policy.lifetime());
         return Outcome.CONTINUE;
     }
 }

@@ -6,104 +6,94 @@ import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of an exchange when it is over. Times are {@link System#nanoTime}; a step that was not reached is 0.
- * Valid only during {@link Recorder#exchangeEnded}.
+ * The facts about an exchange that the access log and metrics use. The exchange fills it in and reuses it, so a recorder reads it
+ * only during {@link Recorder#exchangeEnded}. Times are {@link System#nanoTime}, or 0 for a step that was not reached.
  */
-public interface ExchangeRecord {
-    /** Null when not even a head could be read. */
-    @Nullable
-    RequestHead head();
+public class ExchangeRecord implements FilterContext.Log {
+    /** Null if the head could not be read. */
+    public @Nullable RequestHead head;
 
-    /** Null when none matched. */
-    @Nullable
-    RoutePlan route();
+    public @Nullable RoutePlan route;
+    /** Of the last attempt. */
+    public @Nullable EndpointPlan endpoint;
 
-    /** The endpoint that was used last, or null. */
-    @Nullable
-    EndpointPlan endpoint();
+    public @Nullable ConsumerPlan consumer;
+    /** Of the client: {@code http/1.0}, {@code http/1.1} or {@code h2}. */
+    public String protocol = "http/1.1";
 
-    @Nullable
-    ConsumerPlan consumer();
+    public @Nullable ClientTls tls;
+    /** 0 if the client disconnected first. */
+    public int status;
+    /** Of a gRPC call that has ended. */
+    public @Nullable GrpcCode grpcCode;
+    /** The target that a filter has set, such as {@code /package.Service/Method} of a transcoded call. */
+    public @Nullable String callTarget;
+    /** Of the gateway's own problem response, such as {@code no-route}. */
+    public @Nullable String problemType;
 
-    /** What the client speaks: {@code http/1.0}, {@code http/1.1} or {@code h2}. */
-    default String protocol() {
-        return "http/1.1";
-    }
+    public @Nullable DenialReason denialReason;
+    public @Nullable String cache;
+    public @Nullable String operation;
+    public @Nullable String coding;
+    public long plainBytes;
+    public long codedBytes;
+    /** ASCII, in the first {@link #requestIdLength} bytes. */
+    public byte[] requestId = {};
 
-    /** The client's TLS connection; null in plain text. */
-    default @Nullable ClientTls tls() {
-        return null;
-    }
-
-    /** The status answered; 0 when the client went away first. */
-    int status();
-
-    /** How a gRPC call ended; null for anything else, and for a call whose client went away first. */
-    default @Nullable GrpcCode grpcCode() {
-        return null;
-    }
-
-    /** Of a call that the client asked for in another way: {@code /package.Service/Method}; else null. */
-    default @Nullable String callTarget() {
-        return null;
-    }
-
-    /** Type of the gateway's own problem, e.g. {@code no-route}; null when the answer is the backend's. */
-    @Nullable
-    String problemType();
-
-    /** Why the client was not let in; null where it was, or the problem says it all. */
-    default @Nullable DenialReason denialReason() {
-        return null;
-    }
-
-    /** What the cache did; null where the route has none. */
-    default @Nullable String cache() {
-        return null;
-    }
-
-    /** The operation of GraphQL, {@code query Orders}; null for anything else, and where it was refused. */
-    default @Nullable String operation() {
-        return null;
-    }
-
-    /** In which content coding the gateway put the answer; null where it did not. */
-    default @Nullable String coding() {
-        return null;
-    }
-
-    /** Of what it compressed, before. */
-    default long plainBytes() {
-        return 0;
-    }
-
-    /** The same, after. */
-    default long codedBytes() {
-        return 0;
-    }
-
-    /** The request id as ASCII bytes: {@code requestId()[0, requestIdLength())}. */
-    byte[] requestId();
-
-    int requestIdLength();
-
-    /** The head was complete. */
-    long startNanos();
-
+    public int requestIdLength;
+    /** The request head was complete. */
+    public long startNanos;
     /** The last attempt was written to the endpoint. */
-    long upstreamStartNanos();
+    public long upstreamStartNanos;
+    /** The response head arrived from the endpoint. */
+    public long upstreamHeadNanos;
 
-    /** The answer's head arrived from the endpoint. */
-    long upstreamHeadNanos();
-
-    long endNanos();
-
+    public long endNanos;
     /** Body bytes from the client. */
-    long bytesIn();
-
+    public long bytesIn;
     /** Body bytes to the client. */
-    long bytesOut();
+    public long bytesOut;
+    /** Attempts after the first. */
+    public int retries;
 
-    /** Further attempts after the first. */
-    int retries();
+    /** Resets the values that are not set at the end of every exchange. */
+    public void clear() {
+        route = null;
+        endpoint = null;
+        status = 0;
+        problemType = null;
+        denialReason = null;
+        cache = null;
+        operation = null;
+        coding = null;
+        plainBytes = 0;
+        codedBytes = 0;
+        startNanos = 0;
+        upstreamStartNanos = 0;
+        upstreamHeadNanos = 0;
+        bytesOut = 0;
+        retries = 0;
+    }
+
+    @Override
+    public void denialReason(DenialReason reason) {
+        denialReason = reason;
+    }
+
+    @Override
+    public void cache(String outcome) {
+        cache = outcome;
+    }
+
+    @Override
+    public void operation(String operation) {
+        this.operation = operation;
+    }
+
+    @Override
+    public void compression(String coding, long plainBytes, long codedBytes) {
+        this.coding = coding;
+        this.plainBytes = plainBytes;
+        this.codedBytes = codedBytes;
+    }
 }

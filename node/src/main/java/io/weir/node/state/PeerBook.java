@@ -13,7 +13,7 @@ public interface PeerBook {
         }
 
         @Override
-        public @Nullable PeerPlan peer(String member) {
+        public @Nullable CachePeer peer(String member) {
             return null;
         }
 
@@ -37,11 +37,20 @@ public interface PeerBook {
         }
     }
 
+    /** The cache of another node. Only those from {@link #peer} can be asked. */
+    interface CachePeer {
+        /** {@code host:port} of the node in the cluster. */
+        String member();
+
+        /** The credential that the node requires. */
+        String token();
+    }
+
     Circle circle();
 
     /** Null: it is not known how to reach it. */
     @Nullable
-    PeerPlan peer(String member);
+    CachePeer peer(String member);
 
     /** What others have to show here; empty: nobody is let in. */
     String token();

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param member by which members know one another, {@code host:port}
  * @param token what is to be shown there
  */
-public record PeerPlan(String member, UpstreamPlan upstream, EndpointPlan endpoint, String token) {
+public record PeerPlan(String member, UpstreamPlan upstream, EndpointPlan endpoint, String token)
+        implements PeerBook.CachePeer {
     private static final String NAME = "weir-peers";
 
     /** Between nodes that are close: who does not answer soon is done without. */

@@ -3,6 +3,7 @@ package io.weir.node.state;
 import io.weir.config.model.Action;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Rewrite;
+import io.weir.config.model.UpstreamTimeouts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,4 +36,15 @@ public record RoutePlan(
         byte[] responseLines,
         List<String> parameterNames,
         @Nullable String api,
-        @Nullable String version) {}
+        @Nullable String version)
+        implements FilterContext.RouteInfo {
+    @Override
+    public long maxResponseNanos() {
+        long max = 0;
+        for (UpstreamPlan upstream : targets.upstreams()) {
+            UpstreamTimeouts timeouts = upstream.model().timeouts();
+            max = Math.max(max, timeouts.connect().plus(timeouts.response()).toNanos());
+        }
+        return max;
+    }
+}

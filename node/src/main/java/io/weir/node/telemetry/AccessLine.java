@@ -58,12 +58,12 @@ final class AccessLine {
         line.begin();
         line.name(TIME);
         time.write(epochMillis, line);
-        RequestHead head = exchange.head();
+        RequestHead head = exchange.head;
         if (head != null) {
             request(head);
-            text(PROTOCOL, exchange.protocol());
+            text(PROTOCOL, exchange.protocol);
         }
-        ClientTls tls = exchange.tls();
+        ClientTls tls = exchange.tls;
         if (tls != null) {
             text(TLS_PROTOCOL, tls.protocol());
             text(TLS_NAME, tls.serverName());
@@ -85,50 +85,50 @@ final class AccessLine {
     }
 
     private void decided(ExchangeRecord exchange) {
-        RoutePlan route = exchange.route();
+        RoutePlan route = exchange.route;
         if (route != null) {
             text(ROUTE, route.name());
         }
-        EndpointPlan endpoint = exchange.endpoint();
+        EndpointPlan endpoint = exchange.endpoint;
         if (endpoint != null) {
             text(UPSTREAM, endpoint.upstream());
             text(ENDPOINT, endpoint.id());
         }
-        ConsumerPlan consumer = exchange.consumer();
+        ConsumerPlan consumer = exchange.consumer;
         if (consumer != null) {
             text(CONSUMER, consumer.name());
         }
     }
 
     private void outcome(ExchangeRecord exchange) {
-        number(STATUS, exchange.status());
-        GrpcCode code = exchange.grpcCode();
+        number(STATUS, exchange.status);
+        GrpcCode code = exchange.grpcCode;
         if (code != null) {
             text(GRPC_CODE, code.name());
         }
-        String operation = exchange.operation();
+        String operation = exchange.operation;
         if (operation != null) {
             text(OPERATION, operation);
         }
-        String problem = exchange.problemType();
+        String problem = exchange.problemType;
         if (problem != null) {
             text(PROBLEM, problem);
         }
-        DenialReason reason = exchange.denialReason();
+        DenialReason reason = exchange.denialReason;
         if (reason != null) {
             text(REASON, reason.word());
         }
-        text(REQUEST_ID, exchange.requestId(), 0, exchange.requestIdLength(), JsonLine.MAX_SHORT);
-        if (exchange.startNanos() != 0) {
-            number(DURATION, (exchange.endNanos() - exchange.startNanos()) / 1000);
+        text(REQUEST_ID, exchange.requestId, 0, exchange.requestIdLength, JsonLine.MAX_SHORT);
+        if (exchange.startNanos != 0) {
+            number(DURATION, (exchange.endNanos - exchange.startNanos) / 1000);
         }
-        if (exchange.upstreamHeadNanos() != 0) {
-            number(UPSTREAM_TIME, (exchange.upstreamHeadNanos() - exchange.upstreamStartNanos()) / 1000);
+        if (exchange.upstreamHeadNanos != 0) {
+            number(UPSTREAM_TIME, (exchange.upstreamHeadNanos - exchange.upstreamStartNanos) / 1000);
         }
-        number(BYTES_IN, exchange.bytesIn());
-        number(BYTES_OUT, exchange.bytesOut());
-        number(RETRIES, exchange.retries());
-        String cache = exchange.cache();
+        number(BYTES_IN, exchange.bytesIn);
+        number(BYTES_OUT, exchange.bytesOut);
+        number(RETRIES, exchange.retries);
+        String cache = exchange.cache;
         if (cache != null) {
             text(CACHE, cache);
         }

@@ -125,33 +125,33 @@ final class LoopRecorder implements Recorder {
     }
 
     private void count(ExchangeRecord exchange) {
-        RoutePlan plan = exchange.route();
+        RoutePlan plan = exchange.route;
         route(plan).add(exchange);
         if (plan != null && plan.version() != null) {
             version(plan, plan.version()).add(exchange);
         }
-        ConsumerPlan consumer = exchange.consumer();
+        ConsumerPlan consumer = exchange.consumer;
         if (consumer != null) {
             (consumer.declared() ? consumers.of(consumer.name()) : undeclared).add(exchange);
         }
-        EndpointPlan endpoint = exchange.endpoint();
+        EndpointPlan endpoint = exchange.endpoint;
         if (endpoint != null) {
             endpoint(endpoint).add(exchange);
         }
-        if (exchange.grpcCode() != null) {
+        if (exchange.grpcCode != null) {
             calls.of(method(exchange)).add(exchange);
         }
-        if (exchange.operation() != null) {
-            operations.of(exchange.operation()).add(exchange);
+        if (exchange.operation != null) {
+            operations.of(exchange.operation).add(exchange);
         }
-        if (exchange.coding() != null) {
-            codings.of(exchange.coding()).add(exchange);
+        if (exchange.coding != null) {
+            codings.of(exchange.coding).add(exchange);
         }
-        if (exchange.problemType() != null) {
-            problems.of(exchange.problemType()).add(exchange);
+        if (exchange.problemType != null) {
+            problems.of(exchange.problemType).add(exchange);
         }
-        if (exchange.denialReason() != null) {
-            denials.of(exchange.denialReason().word()).add(exchange);
+        if (exchange.denialReason != null) {
+            denials.of(exchange.denialReason.word()).add(exchange);
         }
     }
 
@@ -168,11 +168,11 @@ final class LoopRecorder implements Recorder {
 
     /** Of a call, where a backend knows it: others are anything that a client makes up. */
     private static String method(ExchangeRecord exchange) {
-        RequestHead head = exchange.head();
-        if (head == null || exchange.endpoint() == null || exchange.grpcCode() == GrpcCode.UNIMPLEMENTED) {
+        RequestHead head = exchange.head;
+        if (head == null || exchange.endpoint == null || exchange.grpcCode == GrpcCode.UNIMPLEMENTED) {
             return Names.OTHER;
         }
-        String target = exchange.callTarget();
+        String target = exchange.callTarget;
         return target == null ? head.text(head.pathStart() + 1, head.pathEnd()) : target.substring(1);
     }
 

@@ -134,21 +134,21 @@ final class Measure {
                 }
             }
             case GRPC_CODE -> {
-                GrpcCode code = exchange.grpcCode();
+                GrpcCode code = exchange.grpcCode;
                 if (code != null) {
                     counts.add(at + code.number(), 1);
                 }
             }
-            case DURATION -> addDuration(counts, at, exchange.endNanos() - exchange.startNanos());
+            case DURATION -> addDuration(counts, at, exchange.endNanos - exchange.startNanos);
             case ANSWER_DURATION -> {
-                if (exchange.startNanos() != 0) {
-                    long end = exchange.status() == SWITCHED ? exchange.upstreamHeadNanos() : exchange.endNanos();
-                    addDuration(counts, at, end - exchange.startNanos());
+                if (exchange.startNanos != 0) {
+                    long end = exchange.status == SWITCHED ? exchange.upstreamHeadNanos : exchange.endNanos;
+                    addDuration(counts, at, end - exchange.startNanos);
                 }
             }
             case UPSTREAM_DURATION -> {
                 if (isAnswered(exchange)) {
-                    addDuration(counts, at, exchange.upstreamHeadNanos() - exchange.upstreamStartNanos());
+                    addDuration(counts, at, exchange.upstreamHeadNanos - exchange.upstreamStartNanos);
                 }
             }
             case EVENTS, OPEN -> {}
@@ -160,12 +160,12 @@ final class Measure {
     }
 
     private static int statusClass(ExchangeRecord exchange) {
-        int status = exchange.status();
+        int status = exchange.status;
         return status >= 100 && status < 600 ? status / 100 : 0;
     }
 
     private static boolean isAnswered(ExchangeRecord exchange) {
-        return exchange.problemType() == null && exchange.upstreamHeadNanos() != 0;
+        return exchange.problemType == null && exchange.upstreamHeadNanos != 0;
     }
 
     /** @param always whether there is a series before anything was counted */

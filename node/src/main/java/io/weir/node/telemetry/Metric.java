@@ -11,7 +11,6 @@ import static io.weir.node.telemetry.Measure.upstreamDurations;
 import static io.weir.node.telemetry.Measure.upstreamStatuses;
 
 import io.weir.node.state.ConnectionRefusal;
-import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.TcpEnd;
 import io.weir.node.state.TlsHandshake;
 import io.weir.node.telemetry.Tally.Series;
@@ -33,9 +32,11 @@ enum Metric {
             "From the complete request head to the answer's end",
             Series.ROUTE,
             answerDurations()),
-    REQUEST_BODY("weir.request.body", bytes(), "Body bytes from clients", Series.ROUTE, sum(ExchangeRecord::bytesIn)),
-    RESPONSE_BODY("weir.response.body", bytes(), "Body bytes to clients", Series.ROUTE, sum(ExchangeRecord::bytesOut)),
-    RETRIES("weir.retries", "Further attempts after the first", Series.ROUTE, sum(ExchangeRecord::retries)),
+    REQUEST_BODY(
+            "weir.request.body", bytes(), "Body bytes from clients", Series.ROUTE, sum(exchange -> exchange.bytesIn)),
+    RESPONSE_BODY(
+            "weir.response.body", bytes(), "Body bytes to clients", Series.ROUTE, sum(exchange -> exchange.bytesOut)),
+    RETRIES("weir.retries", "Further attempts after the first", Series.ROUTE, sum(exchange -> exchange.retries)),
     CONSUMER_REQUESTS(
             "weir.consumer.requests",
             "Exchanges of a consumer that ended, by class of status",
@@ -46,13 +47,13 @@ enum Metric {
             bytes(),
             "Body bytes from a consumer",
             Series.CONSUMER,
-            sum(ExchangeRecord::bytesIn)),
+            sum(exchange -> exchange.bytesIn)),
     CONSUMER_RESPONSE_BODY(
             "weir.consumer.response.body",
             bytes(),
             "Body bytes to a consumer",
             Series.CONSUMER,
-            sum(ExchangeRecord::bytesOut)),
+            sum(exchange -> exchange.bytesOut)),
     VERSION_REQUESTS(
             "weir.version.requests", "Exchanges of a version of an api, by consumer", Series.VERSION_CALLER, events()),
     GRPC_CALLS(
@@ -79,13 +80,13 @@ enum Metric {
             bytes(),
             "Bodies of answers before they were compressed",
             Series.CODING,
-            sum(ExchangeRecord::plainBytes)),
+            sum(exchange -> exchange.plainBytes)),
     COMPRESSION_AFTER(
             "weir.compression.after",
             bytes(),
             "The same bodies afterwards",
             Series.CODING,
-            sum(ExchangeRecord::codedBytes)),
+            sum(exchange -> exchange.codedBytes)),
     PROBLEMS(
             "weir.problems",
             "Answers that were the gateway's own problem, by type",
@@ -138,7 +139,7 @@ enum Metric {
             "weir.upstream.failures",
             "Exchanges whose last attempt failed at this endpoint",
             Series.ENDPOINT,
-            sum(exchange -> exchange.problemType() == null ? 0 : 1)),
+            sum(exchange -> exchange.problemType == null ? 0 : 1)),
     UPSTREAM_CONNECTIONS(
             "weir.upstream.connections",
             "Connections to an endpoint that are open, or opening",

@@ -34,13 +34,13 @@ final class VersionTallies {
     }
 
     void add(ExchangeRecord exchange) {
-        ConsumerPlan consumer = exchange.consumer();
+        ConsumerPlan consumer = exchange.consumer;
         if (consumer != null) {
             CallerTally known = consumers.get(consumer.name());
             (known == null ? learn(consumer) : known).add();
             return;
         }
-        RequestHead head = exchange.head();
+        RequestHead head = exchange.head;
         if (head != null) {
             long network = ClientNetwork.of(head.clientAddress());
             CallerTally known = networks.get(network);

@@ -69,7 +69,7 @@ final class AnswerChainTest {
         return TestGateway.filtering(
                 exchange -> {
                     for (Supplier<AnswerTranslation> translation : translations) {
-                        exchange.translateAnswer(translation);
+                        exchange.response().translate(translation);
                     }
                     return Filter.Outcome.CONTINUE;
                 },
@@ -262,7 +262,7 @@ final class AnswerChainTest {
                 TestBackend other = TestBackend.answering(busyOnce);
                 TestGateway gateway = TestGateway.filtering(
                         exchange -> {
-                            exchange.translateAnswer(counted);
+                            exchange.response().translate(counted);
                             return Filter.Outcome.CONTINUE;
                         },
                         Documents.to(one, other)

@@ -35,7 +35,7 @@ final class CollectedBodiesTest {
 
         @Override
         public Outcome onRequest(FilterContext exchange) {
-            Outcome outcome = exchange.collectBody(MAX, () -> later(exchange));
+            Outcome outcome = exchange.body().collect(MAX, () -> later(exchange));
             return outcome == Outcome.CONTINUE ? judge(exchange) : outcome;
         }
 
@@ -58,7 +58,7 @@ final class CollectedBodiesTest {
         }
 
         private static String text(FilterContext exchange) {
-            return new String(Objects.requireNonNull(exchange.body()), StandardCharsets.ISO_8859_1);
+            return new String(Objects.requireNonNull(exchange.body().bytes()), StandardCharsets.ISO_8859_1);
         }
     }
 

@@ -78,7 +78,7 @@ final class LetGoTest {
     private static Filter.Outcome give(FilterContext exchange, List<WeakReference<Body>> given) {
         Body body = new Body();
         given.add(new WeakReference<>(body));
-        exchange.serve(new LiveAnswer(HEAD, body));
+        exchange.response().serve(new LiveAnswer(HEAD, body));
         return Filter.Outcome.ANSWERED;
     }
 }

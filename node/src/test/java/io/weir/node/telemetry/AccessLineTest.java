@@ -108,6 +108,7 @@ class AccessLineTest {
                 .answered(500, longest);
         exchange.consumer = new ConsumerPlan(longest, Set.of(), new byte[0]);
         exchange.requestId = longest.getBytes(StandardCharsets.US_ASCII);
+        exchange.requestIdLength = exchange.requestId.length;
         exchange.head = new SampleHead(Method.OTHER, longest, longest, longest, new byte[16]);
         JsonNode json = json(written(exchange));
         assertThat(json.get("path").asText()).hasSize(JsonLine.MAX_LONG);

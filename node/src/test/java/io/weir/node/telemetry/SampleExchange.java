@@ -11,7 +11,6 @@ import io.weir.node.state.Filter;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.WeightedTargets;
 import io.weir.protocol.grpc.GrpcCode;
-import io.weir.protocol.http.RequestHead;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,43 +19,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange that took 2 ms, 1.5 of which were the endpoint's; what a test does not care about stays as it is. */
-final class SampleExchange implements ExchangeRecord {
+final class SampleExchange extends ExchangeRecord {
     private static final long MICRO = 1000;
 
-    @Nullable
-    RequestHead head = SampleHead.get("/orders/7");
-
-    @Nullable
-    RoutePlan route;
-
-    @Nullable
-    EndpointPlan endpoint;
-
-    @Nullable
-    ConsumerPlan consumer;
-
-    @Nullable
-    String problemType;
-
-    @Nullable
-    DenialReason denialReason;
-
-    @Nullable
-    GrpcCode grpcCode;
-
-    @Nullable
-    String callTarget;
-
-    private @Nullable String operation;
-    private @Nullable String coding;
-    private long plainBytes;
-    private long codedBytes;
-
-    byte[] requestId = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
-    int status = 200;
-    long startNanos = 5_000_000_000L;
-    long endNanos = startNanos + 2000 * MICRO;
-    int retries;
+    SampleExchange() {
+        head = SampleHead.get("/orders/7");
+        requestId = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+        requestIdLength = requestId.length;
+        status = 200;
+        startNanos = 5_000_000_000L;
+        endNanos = startNanos + 2000 * MICRO;
+        bytesIn = 10;
+        bytesOut = 297;
+    }
 
     static RoutePlan route(int id, String name) {
         return route(id, name, null, null);
@@ -100,6 +75,8 @@ final class SampleExchange implements ExchangeRecord {
 
     SampleExchange at(@Nullable EndpointPlan plan) {
         endpoint = plan;
+        upstreamStartNanos = plan == null ? 0 : startNanos + 300 * MICRO;
+        upstreamHeadNanos = plan == null || problemType != null ? 0 : startNanos + 1800 * MICRO;
         return this;
     }
 
@@ -111,32 +88,7 @@ final class SampleExchange implements ExchangeRecord {
     SampleExchange answered(int with, @Nullable String problem) {
         status = with;
         problemType = problem;
-        return this;
-    }
-
-    @Override
-    public @Nullable RequestHead head() {
-        return head;
-    }
-
-    @Override
-    public @Nullable RoutePlan route() {
-        return route;
-    }
-
-    @Override
-    public @Nullable EndpointPlan endpoint() {
-        return endpoint;
-    }
-
-    @Override
-    public @Nullable ConsumerPlan consumer() {
-        return consumer;
-    }
-
-    @Override
-    public int status() {
-        return status;
+        return at(endpoint);
     }
 
     SampleExchange ended(GrpcCode with) {
@@ -159,90 +111,5 @@ final class SampleExchange implements ExchangeRecord {
         plainBytes = before;
         codedBytes = after;
         return this;
-    }
-
-    @Override
-    public @Nullable String coding() {
-        return coding;
-    }
-
-    @Override
-    public long plainBytes() {
-        return plainBytes;
-    }
-
-    @Override
-    public long codedBytes() {
-        return codedBytes;
-    }
-
-    @Override
-    public @Nullable String operation() {
-        return operation;
-    }
-
-    @Override
-    public @Nullable String callTarget() {
-        return callTarget;
-    }
-
-    @Override
-    public @Nullable GrpcCode grpcCode() {
-        return grpcCode;
-    }
-
-    @Override
-    public @Nullable DenialReason denialReason() {
-        return denialReason;
-    }
-
-    @Override
-    public @Nullable String problemType() {
-        return problemType;
-    }
-
-    @Override
-    public byte[] requestId() {
-        return requestId;
-    }
-
-    @Override
-    public int requestIdLength() {
-        return requestId.length;
-    }
-
-    @Override
-    public long startNanos() {
-        return startNanos;
-    }
-
-    @Override
-    public long upstreamStartNanos() {
-        return endpoint == null ? 0 : startNanos + 300 * MICRO;
-    }
-
-    @Override
-    public long upstreamHeadNanos() {
-        return endpoint == null || problemType != null ? 0 : startNanos + 1800 * MICRO;
-    }
-
-    @Override
-    public long endNanos() {
-        return endNanos;
-    }
-
-    @Override
-    public long bytesIn() {
-        return 10;
-    }
-
-    @Override
-    public long bytesOut() {
-        return 297;
-    }
-
-    @Override
-    public int retries() {
-        return retries;
     }
 }

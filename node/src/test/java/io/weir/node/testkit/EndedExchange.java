@@ -27,18 +27,18 @@ public record EndedExchange(
         @Nullable DenialReason denialReason) {
     static EndedExchange of(ExchangeRecord record) {
         return new EndedExchange(
-                record.status(),
-                record.problemType(),
-                record.route() == null ? null : record.route().name(),
-                record.endpoint() == null ? null : record.endpoint().id(),
-                new String(record.requestId(), 0, record.requestIdLength(), StandardCharsets.ISO_8859_1),
-                record.bytesIn(),
-                record.bytesOut(),
-                record.retries(),
-                record.head() != null,
-                record.grpcCode(),
-                record.callTarget(),
-                record.coding() == null ? "" : record.coding() + " " + record.plainBytes() + " " + record.codedBytes(),
-                record.denialReason());
+                record.status,
+                record.problemType,
+                record.route == null ? null : record.route.name(),
+                record.endpoint == null ? null : record.endpoint.id(),
+                new String(record.requestId, 0, record.requestIdLength, StandardCharsets.ISO_8859_1),
+                record.bytesIn,
+                record.bytesOut,
+                record.retries,
+                record.head != null,
+                record.grpcCode,
+                record.callTarget,
+                record.coding == null ? "" : record.coding + " " + record.plainBytes + " " + record.codedBytes,
+                record.denialReason);
     }
 }

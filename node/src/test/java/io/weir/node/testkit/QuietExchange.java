@@ -1,11 +1,9 @@
 package io.weir.node.testkit;
 
 import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
 import io.weir.node.state.Identity;
 import io.weir.node.state.RouteMatch;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.Snapshot;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -13,7 +11,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange that keeps nothing of what it is told, to measure what a filter allocates itself. */
-public record QuietExchange(TestExchange exchange) implements FilterContext {
+public record QuietExchange(TestExchange exchange) implements StubContext {
     @Override
     public RequestHead head() {
         return exchange.head();
@@ -30,11 +28,6 @@ public record QuietExchange(TestExchange exchange) implements FilterContext {
     }
 
     @Override
-    public Snapshot snapshot() {
-        return exchange.snapshot();
-    }
-
-    @Override
     public long nowNanos() {
         return 0;
     }
@@ -48,24 +41,24 @@ public record QuietExchange(TestExchange exchange) implements FilterContext {
     public void identify(Identity identity) {}
 
     @Override
-    public void dropRequestField(FieldName name) {}
+    public void removeClientHeader(FieldName name) {}
 
     @Override
-    public void dropQueryParameter(String name) {}
+    public void removeQueryParameter(String name) {}
 
     @Override
-    public void addResponseField(String name, String value) {}
+    public void addHeader(String name, String value) {}
 
     @Override
-    public void addResponseLine(byte[] buffer, int start, int end) {}
+    public void addLine(byte[] buffer, int start, int end) {}
 
     @Override
-    public long bodyLength() {
-        return exchange.bodyLength();
+    public long length() {
+        return exchange.body().length();
     }
 
     @Override
-    public void limitBody(long mostBytes) {}
+    public void limit(long mostBytes) {}
 
     @Override
     public void deny(Problem problem) {}

@@ -4,19 +4,19 @@ import io.weir.config.model.Action;
 import io.weir.config.model.FieldEdits;
 import io.weir.node.state.ClientTls;
 import io.weir.node.state.ConsumerPlan;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
 import io.weir.node.state.Identity;
 import io.weir.node.state.RouteMatch;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.WeightedTargets;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange without a channel: filters act on it, and what they did can be looked at. Its loop is the caller. */
-public final class TestExchange implements FilterContext {
+public final class TestExchange implements StubContext, CoreContext {
     private final TestHead head;
     private final RouteMatch match = new RouteMatch();
     private final RoutePlan route;
@@ -132,11 +132,6 @@ public final class TestExchange implements FilterContext {
     }
 
     @Override
-    public Snapshot snapshot() {
-        return Snapshot.EMPTY;
-    }
-
-    @Override
     public long nowNanos() {
         return 1_000_000_000;
     }
@@ -157,22 +152,22 @@ public final class TestExchange implements FilterContext {
     }
 
     @Override
-    public void dropRequestField(FieldName name) {
+    public void removeClientHeader(FieldName name) {
         droppedFields.add(name.toString());
     }
 
     @Override
-    public void dropQueryParameter(String name) {
+    public void removeQueryParameter(String name) {
         droppedParameters.add(name);
     }
 
     @Override
-    public void dropRequestCookie(String name) {
+    public void removeCookie(String name) {
         droppedCookies.add(name);
     }
 
     @Override
-    public void addResponseField(String name, String value) {
+    public void addHeader(String name, String value) {
         responseFields.add(name + ": " + value);
     }
 
@@ -182,18 +177,29 @@ public final class TestExchange implements FilterContext {
     }
 
     @Override
-    public void addRequestLines(byte[] lines) {
+    public void addLines(byte[] lines) {
         requestLines.addAll(List.of(new String(lines, StandardCharsets.UTF_8).split("\r\n", 0)));
     }
 
-    @Override
     public @Nullable UpstreamPlan target() {
         return target;
     }
 
-    @Override
     public void chooseTarget(UpstreamPlan upstream) {
         target = upstream;
+    }
+
+    @Override
+    public UpstreamPlan upstream() {
+        if (target == null) {
+            target = route.targets().pick(0);
+        }
+        return target;
+    }
+
+    @Override
+    public void limitTunnel(Duration idle, Duration lifetime) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
@@ -211,26 +217,26 @@ public final class TestExchange implements FilterContext {
         return stuckTo;
     }
 
-    /** What {@link #collectBody} brings at once; without it there is no body. */
+    /** What {@link #collect} brings at once; without it there is no body. */
     public TestExchange withBody(byte[] all) {
         unread = all;
         return this;
     }
 
     @Override
-    public long bodyLength() {
+    public long length() {
         return unread.length;
     }
 
     @Override
-    public void limitBody(long mostBytes) {
+    public void limit(long mostBytes) {
         if (unread.length > mostBytes) {
             throw new AssertionError("the filter looked at the length");
         }
     }
 
     @Override
-    public Filter.Outcome collectBody(int mostBytes, Runnable then) {
+    public Filter.Outcome collect(int mostBytes, Runnable then) {
         if (unread.length > mostBytes) {
             deny(Problem.of(413, "body-too-large", "The request body is too large"));
             return Filter.Outcome.ANSWERED;
@@ -240,7 +246,7 @@ public final class TestExchange implements FilterContext {
     }
 
     @Override
-    public byte @Nullable [] body() {
+    public byte @Nullable [] bytes() {
         return body;
     }
 
@@ -250,7 +256,7 @@ public final class TestExchange implements FilterContext {
     }
 
     @Override
-    public void answer(int status, String contentType, byte[] body) {
+    public void send(int status, String contentType, byte[] body) {
         answers.add(status + " " + new String(body, StandardCharsets.UTF_8));
     }
 

@@ -49,7 +49,7 @@ final class Acceptance {
     }
 
     /** No route was found; the answer tells what methods there are, if there are any. */
-    static Problem noRoute(RouteMatch match, ExchangeContext exchange) {
+    static Problem noRoute(RouteMatch match, Exchange exchange) {
         int allowed = match.allowedMethods();
         if (allowed == 0) {
             return Problems.NO_ROUTE;
@@ -60,12 +60,12 @@ final class Acceptance {
                 names.append(names.isEmpty() ? "" : ", ").append(method.name());
             }
         }
-        exchange.addResponseField("Allow", names.toString());
+        exchange.response().addHeader("Allow", names.toString());
         return Problems.METHOD_NOT_ALLOWED;
     }
 
     /** Of a request that asks for another protocol: notes whether it is a WebSocket. Its problem, or null. */
-    static @Nullable Problem shakeHands(ExchangeContext exchange, RoutePlan plan) {
+    static @Nullable Problem shakeHands(Exchange exchange, RoutePlan plan) {
         ParsedRequest request = exchange.request;
         exchange.webSocket = plan.action() instanceof Action.Forward && WebSocketHandshake.isAsked(request);
         WebSocketHandshake.Fault fault = exchange.webSocket ? WebSocketHandshake.fault(request) : null;
@@ -74,8 +74,8 @@ final class Acceptance {
         }
         exchange.webSocket = false;
         if (fault == WebSocketHandshake.Fault.VERSION) {
-            exchange.addResponseField("Sec-WebSocket-Version", "13");
-            exchange.addResponseField("Upgrade", "websocket");
+            exchange.response().addHeader("Sec-WebSocket-Version", "13");
+            exchange.response().addHeader("Upgrade", "websocket");
             return Problems.WEBSOCKET_VERSION;
         }
         return Problems.BAD_HANDSHAKE.withDetail(fault.text());

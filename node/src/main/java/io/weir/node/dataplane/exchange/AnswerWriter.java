@@ -73,7 +73,7 @@ public final class AnswerWriter {
             out.add(VIA);
         }
         if (sheet != null) {
-            sheet.addMissing(out, buffer, fields, exchange.extraLines(), exchange.extraLength());
+            sheet.addMissing(out, buffer, fields, exchange.response.extraLines(), exchange.response.extraLength());
         }
         finish(out, sheet == null ? NO_LINES : sheet.responseLines, exchange);
     }
@@ -127,7 +127,7 @@ public final class AnswerWriter {
             out.add(CONTENT_LENGTH).number(length).line();
         }
         if (sheet != null) {
-            sheet.addMissing(out, NO_LINES, null, exchange.extraLines(), exchange.extraLength());
+            sheet.addMissing(out, NO_LINES, null, exchange.response.extraLines(), exchange.response.extraLength());
         }
         finish(out, sheet == null ? NO_LINES : sheet.ownAnswerLines, exchange);
     }
@@ -135,8 +135,8 @@ public final class AnswerWriter {
     /** @param edits lines that the route adds */
     private static void finish(HeadBytes out, byte[] edits, Exchange exchange) {
         exchange.requestId.writeTo(out);
-        out.add(exchange.extraLines(), 0, exchange.extraLength());
-        String cookie = exchange.sessionCookie();
+        out.add(exchange.response.extraLines(), 0, exchange.response.extraLength());
+        String cookie = exchange.response.sessionCookie;
         if (cookie != null) {
             out.add(SET_COOKIE).add(cookie).line();
         }

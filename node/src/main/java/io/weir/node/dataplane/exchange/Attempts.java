@@ -103,7 +103,7 @@ final class Attempts {
     boolean repeats(Failure failure, boolean replayable) {
         Retry.Condition condition = condition(failure);
         boolean wanted = retries()
-                .afterFailure(condition, exchange.retriedMethod(), failures, sent, replayable, false)
+                .afterFailure(condition, exchange.changes.retriedMethod(), failures, sent, replayable, false)
                 .isRetry();
         // What was never sent, or met a connection that had died unnoticed, adds nothing to the load.
         boolean free = condition == Retry.Condition.CONNECT_FAILURE || condition == Retry.Condition.RESET && reused;
@@ -125,7 +125,7 @@ final class Attempts {
         boolean wanted;
         if (retries().isRetried(status)) {
             wanted = retries()
-                    .afterStatus(status, exchange.retriedMethod(), failures + 1, replayable)
+                    .afterStatus(status, exchange.changes.retriedMethod(), failures + 1, replayable)
                     .isRetry();
         } else if (code != null && retries().isRetried(code)) {
             wanted = mayComeAgain(head)
@@ -182,11 +182,11 @@ final class Attempts {
     long delayNanos() {
         long told = toldNanos;
         toldNanos = 0;
-        return told > 0 ? told : exchange.retries == 1 ? 0 : backoff();
+        return told > 0 ? told : exchange.record.retries == 1 ? 0 : backoff();
     }
 
     private long backoff() {
-        long most = Math.min(MAX_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << (exchange.retries - 2));
+        long most = Math.min(MAX_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << (exchange.record.retries - 2));
         return most / 2 + (loop.random() >>> 1) % (most / 2);
     }
 

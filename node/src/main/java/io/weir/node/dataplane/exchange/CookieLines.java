@@ -17,32 +17,37 @@ final class CookieLines {
     private CookieLines() {}
 
     /** Whether the field is a {@code Cookie} that is not copied, because {@link #write} writes what stays of it. */
-    static boolean edits(byte[] buffer, FieldTable fields, int field, RequestWriter.Wishes wishes) {
-        return !wishes.droppedCookies().isEmpty()
+    static boolean edits(byte[] buffer, FieldTable fields, int field, RequestChanges changes) {
+        return !changes.droppedCookies.isEmpty()
                 && COOKIE.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
     }
 
-    static void write(HeadBytes out, ParsedRequest request, RouteSheet sheet, RequestWriter.Wishes wishes) {
-        if (wishes.droppedCookies().isEmpty()) {
+    static void write(HeadBytes out, ParsedRequest request, RouteSheet sheet, RequestChanges changes) {
+        if (changes.droppedCookies.isEmpty()) {
             return;
         }
         FieldTable fields = request.fields();
         byte[] buffer = request.buffer();
         for (int field = 0; field < fields.count(); field++) {
-            if (edits(buffer, fields, field, wishes)
+            if (edits(buffer, fields, field, changes)
                     && !fields.isNamedByConnection(field)
                     && !sheet.removesFromRequest(buffer, fields, field)
-                    && !RequestWriter.isDropped(buffer, fields, field, wishes.droppedFields())) {
-                line(out, buffer, fields.valueStart(field), fields.valueEnd(field), wishes.droppedCookies());
+                    && !RequestWriter.isDropped(buffer, fields, field, changes.droppedFields)) {
+                line(out, buffer, fields.valueStart(field), fields.valueEnd(field), changes.droppedCookies);
             }
         }
     }
 
     /** The value of a {@code Cookie} field without those that filters drop; may be empty. */
-    static String kept(ExchangeContext exchange, int field) {
+    static String kept(Exchange exchange, int field) {
         ParsedRequest request = exchange.request;
         HeadBytes scratch = exchange.loop.headBytes().clear();
-        line(scratch, request.buffer(), request.valueStart(field), request.valueEnd(field), exchange.droppedCookies);
+        line(
+                scratch,
+                request.buffer(),
+                request.valueStart(field),
+                request.valueEnd(field),
+                exchange.changes.droppedCookies);
         int end = Math.max(LINE.length, scratch.length() - 2); // without the line's end
         return scratch.length() == 0
                 ? ""

@@ -2,26 +2,41 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Action;
+import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.tls.TlsConnection;
+import io.weir.node.state.ClientResponse;
 import io.weir.node.state.ClientTls;
+import io.weir.node.state.CoreContext;
+import io.weir.node.state.EndpointPlan;
+import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.Filter;
 import io.weir.node.state.FilterContext;
 import io.weir.node.state.Identity;
 import io.weir.node.state.LiveAnswer;
 import io.weir.node.state.PeerAnswer;
+import io.weir.node.state.PeerBook;
 import io.weir.node.state.PeerPlan;
-import io.weir.node.state.RequestIdHeader;
+import io.weir.node.state.RequestBody;
+import io.weir.node.state.RouteMatch;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.ServedAnswer;
+import io.weir.node.state.Snapshot;
 import io.weir.node.state.Tenure;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.node.state.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * One request and its answer: a state machine ({@code docs/architecture.md}). This class reads the head, decides, and answers what the
  * gateway answers itself; {@link Forwarding} does the rest with a backend. Reused; only on its loop.
  */
-public final class Exchange extends ExchangeContext {
+public final class Exchange implements CoreContext, FilterContext.Background {
     /** See docs/errors.md. */
     public static final Problem TOO_MANY_CONNECTIONS = Problems.TOO_MANY_CONNECTIONS;
 
@@ -40,6 +55,7 @@ public final class Exchange extends ExchangeContext {
     public static final Problem HTTP2_ONLY = Problems.HTTP2_ONLY;
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final int FIRST_BUFFER = 1024;
     private static final int HEAD_PART = 2048;
     static final long AWAIT_NANOS = 5_000_000_000L;
     private static final long MAX_DRAINED = 64 * 1024;
@@ -55,14 +71,35 @@ public final class Exchange extends ExchangeContext {
     @Nullable
     Exchange previousIdentified;
 
+    final Loop loop;
+    final ParsedRequest request = new ParsedRequest(FIRST_BUFFER);
+    final RequestChanges changes = new RequestChanges(this);
+    final HeldBody held = new HeldBody(this);
+    final ResponseChanges response = new ResponseChanges(this);
+    final ExchangeRecord record = new ExchangeRecord();
+    final GrpcCall call = new GrpcCall();
+    final RequestId requestId = new RequestId();
+    Snapshot snapshot = Snapshot.EMPTY;
+
+    @Nullable
+    RouteSheet sheet;
+
+    boolean webSocket;
+    long tunnelIdleNanos;
+    long tunnelLifetimeNanos;
+
+    private final RouteMatch match = new RouteMatch();
     private final LoopTraffic traffic;
     private final RequestParser parser;
     private final Forwarding forwarding;
     private final BodyReader body = new BodyReader();
-    private final HeldBody held = new HeldBody(this);
-    private final ExchangeSummary summary = new ExchangeSummary(this);
     private final Serving serving = new Serving(this);
     private @Nullable ClientStream client;
+    private Phase phase = Phase.DONE;
+    private @Nullable Identity identity;
+    private @Nullable Problem denied;
+    private @Nullable UpstreamPlan target;
+    private @Nullable String stuckTo;
     private int nextFilter;
     private boolean expectsContinue;
     private boolean keeps;
@@ -71,7 +108,7 @@ public final class Exchange extends ExchangeContext {
     private boolean background;
 
     Exchange(LoopTraffic traffic) {
-        super(traffic.loop());
+        this.loop = traffic.loop();
         this.traffic = traffic;
         this.parser = new RequestParser(request);
         this.forwarding = new Forwarding(this, traffic);
@@ -80,16 +117,39 @@ public final class Exchange extends ExchangeContext {
     void begin(ClientStream newClient) {
         client = newClient;
         parser.clear();
-        clear();
+        changes.clear();
+        held.begin();
+        response.clear();
+        record.clear();
+        call.clear();
         forwarding.clear();
         serving.clear();
+        snapshot = Snapshot.EMPTY;
+        sheet = null;
+        identity = null;
+        denied = null;
+        target = null;
+        stuckTo = null;
+        webSocket = false;
+        tunnelIdleNanos = WebSocketPolicy.IDLE.toNanos();
+        tunnelLifetimeNanos = 0;
         background = false;
         expectsContinue = false;
         keeps = false;
         decided = false;
         awaited = false;
         nextFilter = 0;
-        phase = Phase.READ_HEAD;
+        enter(Phase.READ_HEAD);
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    /** The only place where the phase changes. Tests run with assertions enabled. */
+    void enter(Phase next) {
+        assert next.mayFollow(phase) : "illegal phase change: " + phase + " to " + next;
+        phase = next;
     }
 
     ClientStream client() {
@@ -139,7 +199,7 @@ public final class Exchange extends ExchangeContext {
 
     /** Answers what cannot be understood, or not be taken on, and closes. */
     public void refuse(Problem problem) {
-        startNanos = System.nanoTime();
+        record.startNanos = System.nanoTime();
         requestId.make(loop);
         request.from(client().peer().address(), client().terms().name());
         keeps = false;
@@ -159,25 +219,22 @@ public final class Exchange extends ExchangeContext {
         if (phase == Phase.DECIDE || phase == Phase.AWAIT) {
             answerProblem(Problems.INTERNAL);
         } else {
-            WatchedAnswer watch = watched;
-            if (watch != null) {
-                watch.over();
-            }
+            response.endWatch();
             client().abort();
         }
     }
 
     private void decide(ListenerGate.Terms terms) {
-        phase = Phase.DECIDE;
-        startNanos = System.nanoTime();
+        enter(Phase.DECIDE);
+        record.startNanos = System.nanoTime();
         decided = true;
         snapshot = loop.snapshots().current();
         requestId.take(request, loop);
         Acceptance.identifyClient(request, client().peer(), terms);
         FieldTable fields = request.fields();
-        client().beginBody(body, fields, refusedTrailers);
+        client().beginBody(body, fields, changes.refusedTrailers);
         keeps = request.keepsConnection();
-        if (loop.snapshots().freshness().isStale(startNanos)) {
+        if (loop.snapshots().freshness().isStale(record.startNanos)) {
             awaitSnapshot(terms);
         } else {
             decideBySnapshot(terms);
@@ -186,12 +243,12 @@ public final class Exchange extends ExchangeContext {
 
     /** The node was away, and the others may have changed the configuration meanwhile. */
     private void awaitSnapshot(ListenerGate.Terms terms) {
-        phase = Phase.AWAIT;
+        enter(Phase.AWAIT);
         awaited = true;
-        client().setDeadline(startNanos + AWAIT_NANOS);
+        client().setDeadline(record.startNanos + AWAIT_NANOS);
         loop.snapshots()
                 .freshness()
-                .await(startNanos, loop.events(), current -> goOn(() -> onSnapshot(terms, current)));
+                .await(record.startNanos, loop.events(), current -> goOn(() -> onSnapshot(terms, current)));
     }
 
     private void onSnapshot(ListenerGate.Terms terms, boolean current) {
@@ -199,7 +256,7 @@ public final class Exchange extends ExchangeContext {
             return;
         }
         awaited = false;
-        phase = Phase.DECIDE;
+        enter(Phase.DECIDE);
         if (current) {
             snapshot = loop.snapshots().current();
             decideBySnapshot(terms);
@@ -220,7 +277,7 @@ public final class Exchange extends ExchangeContext {
         }
         tellClientCertificate();
         FieldTable fields = request.fields();
-        Problem problem = client().framesBodies() ? call.begin(request, startNanos) : null;
+        Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
         problem = problem == null ? Acceptance.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
         expectsContinue = expects && !Problems.BAD_EXPECTATION.equals(problem);
@@ -229,7 +286,7 @@ public final class Exchange extends ExchangeContext {
             answerProblem(problem == null ? Acceptance.noRoute(match, this) : problem);
             return;
         }
-        route = plan;
+        record.route = plan;
         sheet = traffic.sheet(plan);
         Problem handshake = fields.upgrade() < 0 ? null : Acceptance.shakeHands(this, plan);
         if (handshake == null) {
@@ -242,7 +299,7 @@ public final class Exchange extends ExchangeContext {
     /** What comes this way is no client's traffic, and goes nowhere else. */
     private void serveOwn(RoutePlan own) {
         background = true;
-        route = own;
+        record.route = own;
         request.from(client().peer().address(), client().terms().name());
         runFilters();
     }
@@ -251,36 +308,10 @@ public final class Exchange extends ExchangeContext {
         return background;
     }
 
-    /** Bytes that the body may have, by the listener and the route. */
-    @Override
-    long mostBody() {
-        long listeners = client().terms().bodyBytes();
-        return listeners == 0 ? super.mostBody() : Math.min(listeners, super.mostBody());
-    }
-
-    @Override
-    String protocol() {
-        return request.http10() ? "http/1.0" : client().protocol();
-    }
-
-    @Override
-    boolean trustsPeer() {
-        return client().peer().trusted();
-    }
-
-    @Override
-    public long bodyLength() {
-        if (ownBody != null || !bodyTranslations.isEmpty()) {
-            return super.bodyLength();
-        }
-        long told = request.fields().contentLength();
-        return told < 0 && body.framing() == BodyReader.Framing.FRAMES && !body.ended() ? -1 : super.bodyLength();
-    }
-
     private void tellClientCertificate() {
         TlsConnection tls = client().tls();
         if (tls != null && tls.requestLines().length > 0) {
-            addRequestLines(tls.requestLines());
+            changes.addLines(tls.requestLines());
         }
     }
 
@@ -299,16 +330,16 @@ public final class Exchange extends ExchangeContext {
     private void runFilters() {
         Filter[] filters = route().filters();
         while (nextFilter < filters.length || held.isDue()) {
-            phase = Phase.DECIDE;
+            enter(Phase.DECIDE);
             Filter.Outcome outcome = nextFilter < filters.length
                     ? filters[nextFilter++].onRequest(this)
-                    : collectBody(Integer.MAX_VALUE, () -> resume(Filter.Outcome.CONTINUE));
+                    : held.collect(Integer.MAX_VALUE, () -> resume(Filter.Outcome.CONTINUE));
             if (outcome == Filter.Outcome.ANSWERED) {
                 answerDenied();
                 return;
             }
             if (outcome == Filter.Outcome.WAIT) {
-                phase = Phase.AWAIT;
+                enter(Phase.AWAIT);
                 awaited = true;
                 awaitOthersOrBody();
                 return;
@@ -326,28 +357,6 @@ public final class Exchange extends ExchangeContext {
         } else {
             client().setDeadline(System.nanoTime() + AWAIT_NANOS);
         }
-    }
-
-    @Override
-    public Filter.Outcome collectBody(int mostBytes, Runnable then) {
-        return held.collect(mostBytes, then);
-    }
-
-    @Override
-    public byte @Nullable [] body() {
-        return held.data();
-    }
-
-    /** What {@link #collectBody} brought, as it came; null when it was not asked for or there is none. */
-    @Nullable
-    ByteBuf collected() {
-        return held.wire();
-    }
-
-    @Override
-    public void replaceBody(byte[] body) {
-        held.replaced(body.length);
-        super.replaceBody(body);
     }
 
     void goOn(Runnable then) {
@@ -369,7 +378,7 @@ public final class Exchange extends ExchangeContext {
         }
         awaited = false;
         try {
-            phase = Phase.DECIDE;
+            enter(Phase.DECIDE);
             if (outcome == Filter.Outcome.ANSWERED) {
                 answerDenied();
             } else {
@@ -382,13 +391,13 @@ public final class Exchange extends ExchangeContext {
 
     /** Sends what was told to {@code serve}. */
     void replyServed() {
-        ServedAnswer answer = served;
-        LiveAnswer arriving = live;
-        phase = Phase.RESPOND;
+        ServedAnswer answer = response.served;
+        LiveAnswer arriving = response.live;
+        enter(Phase.RESPOND);
         if (arriving != null) {
             serving.start(arriving);
         } else if (answer != null) {
-            served = null; // it is let go by the serving
+            response.served = null; // it is let go by the serving
             serving.start(answer);
         } else {
             throw new IllegalStateException("nothing is served");
@@ -396,17 +405,17 @@ public final class Exchange extends ExchangeContext {
     }
 
     private void answerDenied() {
-        if (served != null || live != null) {
+        if (response.served != null || response.live != null) {
             replyServed();
             return;
         }
-        OwnAnswer own = ownAnswer;
+        ResponseChanges.OwnAnswer own = response.ownAnswer;
         if (own != null && call.isActive() && own.status() >= 400) {
             replyToCall(own.status(), Reasons.of(own.status()));
             return;
         }
         if (own != null) {
-            problemType = denied == null ? null : denied.type();
+            record.problemType = denied == null ? null : denied.type();
             reply(own.status(), own.contentType(), own.body());
             return;
         }
@@ -421,10 +430,10 @@ public final class Exchange extends ExchangeContext {
         } else if (action instanceof Action.Respond fixed) {
             reply(fixed.status(), fixed.contentType(), sheet().fixedBody);
         } else if (action instanceof Action.Redirect redirect) {
-            addResponseField("Location", location(redirect.location()));
+            response.addHeader("Location", location(redirect.location()));
             reply(redirect.status(), "", NOTHING);
         } else {
-            Identity identity = identity();
+
             if (identity != null && !background) {
                 traffic.identified().enter(this, identity.tenure());
             }
@@ -460,12 +469,12 @@ public final class Exchange extends ExchangeContext {
     }
 
     void answerProblem(Problem problem) {
-        WatchedAnswer watch = watched;
+        WatchedAnswer watch = response.watched;
         if (watch != null && problem.status() >= 500 && watch.problem(problem.status(), this)) {
             replyServed();
             return;
         }
-        problemType = problem.type();
+        record.problemType = problem.type();
         if (call.isActive()) {
             String detail = problem.detail().isEmpty() ? "" : ": " + problem.detail();
             replyToCall(problem.status(), problem.title() + detail);
@@ -481,10 +490,7 @@ public final class Exchange extends ExchangeContext {
 
     /** Ends an answer that has begun and cannot be completed. */
     void cutOff(GrpcCode code, String message) {
-        WatchedAnswer watch = watched;
-        if (watch != null) {
-            watch.over(); // what is cut off is of use to nobody
-        }
+        response.endWatch();
         if (call.isAnswering() && client().isWritable()) {
             call.end(client(), code, message);
             end(false, !body.ended());
@@ -497,16 +503,16 @@ public final class Exchange extends ExchangeContext {
         boolean unread = decided && !body.ended();
         boolean drained = unread && !expectsContinue && body.left() <= MAX_DRAINED;
         keeps &= !unread || drained;
-        status = newStatus;
+        record.status = newStatus;
         HeadBytes out = loop.headBytes();
         AnswerWriter.writeOwn(out, newStatus, contentType, content.length, sheet, this, loop);
         boolean bodiless = request.method() == Method.HEAD || newStatus == 204 || newStatus == 304;
         int length = bodiless ? 0 : content.length;
         client().sendOwn(out, content, length);
-        bytesOut = length;
+        record.bytesOut = length;
         if (drained && keeps) {
             record();
-            phase = Phase.DRAIN;
+            enter(Phase.DRAIN);
             client().setDeadline(System.nanoTime() + client().terms().bodyNanos());
             client().resume();
         } else {
@@ -518,11 +524,11 @@ public final class Exchange extends ExchangeContext {
     private void drain(ByteBuf in) {
         body.read(in, null);
         if (body.bad()) {
-            phase = Phase.DONE;
+            enter(Phase.DONE);
             client().endUnread();
             recycle();
         } else if (body.ended()) {
-            phase = Phase.DONE;
+            enter(Phase.DONE);
             client().exchangeEnded(true);
             recycle();
         }
@@ -531,7 +537,7 @@ public final class Exchange extends ExchangeContext {
     /** The answer is complete. {@code lingering}: the client may still be sending. */
     void end(boolean keepsConnection, boolean lingering) {
         record();
-        phase = Phase.DONE;
+        enter(Phase.DONE);
         if (lingering) {
             client().endUnread();
         } else {
@@ -540,35 +546,33 @@ public final class Exchange extends ExchangeContext {
         recycle();
     }
 
-    /** What may hold a whole answer or body: it would stay until this object is used again, which may be never. */
-    private void letGo() {
-        live = null;
-        watched = null;
-        ownBody = null;
-    }
-
     /** A filter that still waits may call back: then this object is left to it. */
     private void recycle() {
         traffic.identified().leave(this);
         held.clear();
-        letGo();
+        response.live = null; // these may hold a whole body
+        response.watched = null;
         if (!awaited) {
             traffic.recycle(this);
         }
     }
 
     private void record() {
-        WatchedAnswer watch = watched;
-        if (watch != null) {
-            watch.over();
-        }
+        response.endWatch();
         if (background) {
             return;
         }
-        summary.endNanos = System.nanoTime();
-        summary.headComplete = decided;
-        summary.bytesIn = decided ? body.data() : 0;
-        loop.recorder().exchangeEnded(summary);
+        record.endNanos = System.nanoTime();
+        record.head = decided ? request : null;
+        record.bytesIn = decided ? body.data() : 0;
+        record.consumer = consumer();
+        record.protocol = request.http10() ? "http/1.0" : client().protocol();
+        record.tls = tls();
+        record.grpcCode = call.code();
+        record.callTarget = changes.ownTarget;
+        record.requestId = requestId.bytes();
+        record.requestIdLength = requestId.length();
+        loop.recorder().exchangeEnded(record);
     }
 
     /** Lets the client send a body that it holds back until it is told to. */
@@ -630,7 +634,7 @@ public final class Exchange extends ExchangeContext {
         }
         serving.clear();
         forwarding.abandon();
-        phase = Phase.DONE;
+        enter(Phase.DONE);
         if (decided && at != Phase.DRAIN) {
             record();
         }
@@ -639,7 +643,7 @@ public final class Exchange extends ExchangeContext {
 
     /** Whether the answer is wanted by others than the client. */
     boolean isOfUse() {
-        WatchedAnswer watch = watched;
+        WatchedAnswer watch = response.watched;
         return watch != null && watch.wantsRest();
     }
 
@@ -656,49 +660,37 @@ public final class Exchange extends ExchangeContext {
     }
 
     @Override
-    public void askPeer(PeerPlan peer, byte[] question, Duration patience, PeerAnswer answer) {
-        PeerCall call = new PeerCall(traffic, peer, question, patience.toNanos(), answer);
+    public void askPeer(PeerBook.CachePeer peer, byte[] question, Duration patience, PeerAnswer answer) {
+        PeerCall call = new PeerCall(traffic, (PeerPlan) peer, question, patience.toNanos(), answer);
         loop.events().execute(call::begin);
     }
 
     @Override
-    public void later(Duration delay, Runnable then) {
+    public void schedule(Duration delay, Runnable then) {
         loop.events().schedule(then, delay.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    @Override
-    public void identifyRequest(RequestIdHeader header, boolean trust) {
-        requestId.take(request, loop, header, trust);
-        dropRequestField(header.name());
-    }
-
-    @Override
-    public void tellProcessing() {
-        if ((phase == Phase.DECIDE || phase == Phase.AWAIT) && !request.http10()) {
-            client().sendInterim(AnswerWriter.PROCESSING);
-        }
     }
 
     private void beginAgain(Exchange first, Function<FilterContext, Filter.Outcome> instead) {
         background = true;
         boolean read = parser.parseWhole(RepeatedHead.of(first.request));
-        startNanos = System.nanoTime();
+        record.startNanos = System.nanoTime();
         decided = true;
         snapshot = first.snapshot;
         request.from(first.request.clientAddress(), first.request.listener());
         requestId.make(loop, first.requestId.header());
         RoutePlan plan = read ? snapshot.routing().match(request, match) : null;
+        enter(Phase.DECIDE);
         if (plan == null) {
-            phase = Phase.DECIDE;
             answerProblem(Problems.INTERNAL);
             return;
         }
-        route = plan;
+        record.route = plan;
         sheet = traffic.sheet(plan);
-        copyWishes(first);
-        client().beginBody(body, request.fields(), refusedTrailers);
+        identity = first.identity;
+        changes.copy(first.changes);
+        client().beginBody(body, request.fields(), changes.refusedTrailers);
         nextFilter = first.nextFilter;
-        phase = Phase.AWAIT;
+        enter(Phase.AWAIT);
         awaited = true;
         try {
             resume(instead.apply(this));
@@ -716,7 +708,7 @@ public final class Exchange extends ExchangeContext {
     void onAbsentClientCut() {
         if (phase != Phase.DONE) {
             forwarding.abandon();
-            phase = Phase.DONE;
+            enter(Phase.DONE);
             record();
             recycle();
         }
@@ -744,5 +736,126 @@ public final class Exchange extends ExchangeContext {
             return AnswerWriter.Persistence.CLOSE;
         }
         return request.http10() ? AnswerWriter.Persistence.KEEP_ALIVE : AnswerWriter.Persistence.USUAL;
+    }
+
+    RouteSheet sheet() {
+        RouteSheet known = sheet;
+        if (known == null) {
+            throw new IllegalStateException("no route yet");
+        }
+        return known;
+    }
+
+    @Override
+    public RequestHead head() {
+        return request;
+    }
+
+    @Override
+    public RouteMatch match() {
+        return match;
+    }
+
+    @Override
+    public RoutePlan route() {
+        RoutePlan known = record.route;
+        if (known == null) {
+            throw new IllegalStateException("no route yet");
+        }
+        return known;
+    }
+
+    @Override
+    public long nowNanos() {
+        return record.startNanos;
+    }
+
+    @Override
+    public String requestId() {
+        return new String(requestId.bytes(), 0, requestId.length(), StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public @Nullable Identity identity() {
+        return identity;
+    }
+
+    @Override
+    public void identify(Identity newIdentity) {
+        identity = newIdentity;
+    }
+
+    @Override
+    public boolean isWebSocket() {
+        return webSocket;
+    }
+
+    @Override
+    public void limitTunnel(Duration idle, Duration lifetime) {
+        tunnelIdleNanos = idle.toNanos();
+        tunnelLifetimeNanos = lifetime.toNanos();
+    }
+
+    @Override
+    public @Nullable EndpointPlan propose(UpstreamPlan upstream) {
+        return loop.picker().pick(upstream, this, loop.counters(), 0, (int) loop.random());
+    }
+
+    @Override
+    public void stickTo(String endpointId) {
+        stuckTo = endpointId;
+    }
+
+    @Override
+    public @Nullable String stuckTo() {
+        return stuckTo;
+    }
+
+    @Override
+    public void deny(Problem problem) {
+        denied = problem;
+    }
+
+    @Override
+    public Executor loop() {
+        return loop.events();
+    }
+
+    @Override
+    public UpstreamRequest request() {
+        return changes;
+    }
+
+    @Override
+    public RequestBody body() {
+        return held;
+    }
+
+    @Override
+    public ClientResponse response() {
+        return response;
+    }
+
+    @Override
+    public Log log() {
+        return record;
+    }
+
+    @Override
+    public Background background() {
+        return this;
+    }
+
+    @Override
+    public UpstreamPlan upstream() {
+        if (target == null) {
+            target = route().targets().pick((int) loop.random());
+        }
+        return target;
+    }
+
+    @Override
+    public void setSessionCookie(String headerValue) {
+        response.sessionCookie = headerValue;
     }
 }

@@ -2,7 +2,6 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.ExchangeContext.Phase;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.AnswerSink;
@@ -74,15 +73,11 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     }
 
     void start() {
-        UpstreamPlan target = exchange.target;
-        if (target == null) {
-            target = exchange.route().targets().pick((int) loop.random());
-            exchange.target = target;
-        }
+        UpstreamPlan target = exchange.upstream();
         UpstreamLane entered = traffic.lane(target);
         attempts.begin(entered);
-        exchange.settleFields();
-        endBefore = entered.totalNanos == 0 ? Long.MAX_VALUE : exchange.startNanos + entered.totalNanos;
+        exchange.changes.settleFields();
+        endBefore = entered.totalNanos == 0 ? Long.MAX_VALUE : exchange.record.startNanos + entered.totalNanos;
         endBefore = Math.min(endBefore, exchange.call.deadline());
         upload.prepare(target.model().protocol());
         attempt();
@@ -100,8 +95,8 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
             exchange.answerProblem(Problems.NO_ENDPOINT);
             return;
         }
-        exchange.endpoint = endpoint;
-        exchange.phase = Phase.CONNECT;
+        exchange.record.endpoint = endpoint;
+        exchange.enter(Phase.CONNECT);
         busy = true;
         upload.rewind();
         loop.counters().begun(endpoint.status());
@@ -117,7 +112,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     @Override
     public boolean wantsConnection(long asked) {
-        return asked == ticket && exchange.phase == Phase.CONNECT;
+        return asked == ticket && exchange.phase() == Phase.CONNECT;
     }
 
     @Override
@@ -129,9 +124,9 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     public void onConnection(UpstreamStream taken) {
         connection = taken;
         relocates = true;
-        exchange.phase = Phase.FORWARD;
-        exchange.upstreamStartNanos = System.nanoTime();
-        taken.begin(sink(taken), exchange.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers());
+        exchange.enter(Phase.FORWARD);
+        exchange.record.upstreamStartNanos = System.nanoTime();
+        taken.begin(sink(taken), exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers());
         if (exchange.webSocket && !taken.asksForTunnel(exchange.request)) {
             connection = null;
             giveUp(Problems.NO_WEBSOCKET);
@@ -145,10 +140,10 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     }
 
     private AnswerSink sink(UpstreamStream taken) {
-        if (exchange.translations.isEmpty()) {
+        if (exchange.response.translations.isEmpty()) {
             return this;
         }
-        TranslatedAnswer begun = new TranslatedAnswer(exchange, this, taken, exchange.translations);
+        TranslatedAnswer begun = new TranslatedAnswer(exchange, this, taken, exchange.response.translations);
         translated = begun;
         return begun;
     }
@@ -182,7 +177,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     void renewDeadline(boolean waits) {
         if (waits) {
             setDeadline(System.nanoTime() + MAX_TRANSLATING_NANOS);
-        } else if (exchange.phase == Phase.RESPOND) {
+        } else if (exchange.phase() == Phase.RESPOND) {
             setDeadline(System.nanoTime() + patience(takesMore()));
         } else if (upload.isSent()) {
             setDeadline(System.nanoTime() + lane().idleNanos);
@@ -203,7 +198,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     /** The backend has the whole request. */
     void requestSent() {
-        if (exchange.phase == Phase.FORWARD) {
+        if (exchange.phase() == Phase.FORWARD) {
             setDeadline(System.nanoTime() + lane().responseNanos);
         }
     }
@@ -220,13 +215,13 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     /** Whom the rest of the request waits for; beside an answer that has begun, bytes of either side will do. */
     void awaitMoreOfBody() {
-        boolean forClient = exchange.phase == Phase.FORWARD && isBackendWritable();
+        boolean forClient = exchange.phase() == Phase.FORWARD && isBackendWritable();
         setDeadline(System.nanoTime() + (forClient ? exchange.client().terms().bodyNanos() : lane().idleNanos));
     }
 
     /** The rest of the request cannot go on: no backend is to take what it has for the whole. */
     void rejectBody(Problem problem) {
-        boolean begun = exchange.phase == Phase.RESPOND;
+        boolean begun = exchange.phase() == Phase.RESPOND;
         abandon();
         if (begun) {
             exchange.client().abort();
@@ -237,7 +232,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     @Override
     public void onUpstreamWritable() {
-        if (exchange.phase == Phase.FORWARD && !upload.isSent()) {
+        if (exchange.phase() == Phase.FORWARD && !upload.isSent()) {
             setDeadline(System.nanoTime() + exchange.client().terms().bodyNanos());
         }
         upload.goOn();
@@ -259,7 +254,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     public void onHead(
             ParsedResponse received, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         ParsedResponse head = relocated(received);
-        exchange.upstreamHeadNanos = System.nanoTime();
+        exchange.record.upstreamHeadNanos = System.nanoTime();
         if (head.status() == 101) {
             beginTunnel(head, in, start, length);
             return;
@@ -277,7 +272,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
             again();
             return;
         }
-        WatchedAnswer watch = exchange.watched;
+        WatchedAnswer watch = exchange.response.watched;
         if (watch != null && watch.head(head, framing, exchange)) {
             replaced(head.status(), ended);
             return;
@@ -285,12 +280,12 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         if (endBefore != Long.MAX_VALUE && EventStream.is(head)) {
             endBefore = exchange.call.deadline();
         }
-        exchange.phase = Phase.RESPOND;
+        exchange.enter(Phase.RESPOND);
         if (!ended && exchange.tenure != null) {
             length(head);
         }
-        exchange.status = head.status();
-        exchange.bytesOut = length;
+        exchange.record.status = head.status();
+        exchange.record.bytesOut = length;
         exchange.client().sendHead(head, framing, in, start, length, ended);
         if (watch != null) {
             watch.data(in, start, length, ended);
@@ -340,9 +335,9 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         endTranslation();
         leave();
         loop.counters().answered(endpoint().status());
-        exchange.phase = Phase.TUNNEL;
+        exchange.enter(Phase.TUNNEL);
         exchange.snapshot = Snapshot.EMPTY; // it may outlive many revisions
-        exchange.status = head.status();
+        exchange.record.status = head.status();
         exchange.client().sendHead(head, BodyReader.Framing.FRAMES, in, start, 0, false);
         Tunnel begun = new Tunnel(exchange, this, taken);
         tunnel = begun;
@@ -374,19 +369,19 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         if (known != null) {
             known.isOver();
             tunnel = null;
-            loop.recorder().tunnelEnded(exchange.route(), System.nanoTime() - exchange.upstreamHeadNanos);
+            loop.recorder().tunnelEnded(exchange.route(), System.nanoTime() - exchange.record.upstreamHeadNanos);
         }
     }
 
     @Override
     public void onBody(ByteBuf in, int start, int length, boolean ended) {
-        if (exchange.phase == Phase.TUNNEL) {
+        if (exchange.phase() == Phase.TUNNEL) {
             tunnel().fromBackend(in, start, length, ended);
             return;
         }
-        exchange.bytesOut += length;
+        exchange.record.bytesOut += length;
         exchange.client().sendPart(in, start, length, ended);
-        WatchedAnswer watch = exchange.watched;
+        WatchedAnswer watch = exchange.response.watched;
         if (watch != null) {
             watch.data(in, start, length, ended);
         }
@@ -399,7 +394,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
             exchange.call.ended(lines);
         }
         exchange.client().sendTrailers(lines);
-        WatchedAnswer watch = exchange.watched;
+        WatchedAnswer watch = exchange.response.watched;
         if (watch != null) {
             watch.end();
         }
@@ -424,7 +419,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     private void answered() {
         boolean unavailable = exchange.call.code() == GrpcCode.UNAVAILABLE;
-        if (exchange.status >= 502 && exchange.status <= 504 || unavailable) {
+        if (exchange.record.status >= 502 && exchange.record.status <= 504 || unavailable) {
             attemptFailed();
         } else {
             busy = false;
@@ -446,7 +441,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     }
 
     private EndpointPlan endpoint() {
-        EndpointPlan known = exchange.endpoint;
+        EndpointPlan known = exchange.record.endpoint;
         if (known == null) {
             throw new IllegalStateException("no endpoint yet");
         }
@@ -461,9 +456,9 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
             onDeadline(); // the backend was told it, and was the first to notice
             return;
         }
-        if (exchange.phase == Phase.TUNNEL) {
+        if (exchange.phase() == Phase.TUNNEL) {
             tunnel().onBackendGone();
-        } else if (exchange.phase == Phase.RESPOND) {
+        } else if (exchange.phase() == Phase.RESPOND) {
             attemptFailed();
             leave();
             exchange.cutOff(GrpcCode.UNAVAILABLE, "The backend ended the call before it was complete");
@@ -493,8 +488,8 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     }
 
     private void again() {
-        exchange.retries++;
-        exchange.phase = Phase.CONNECT;
+        exchange.record.retries++;
+        exchange.enter(Phase.CONNECT);
         long delay = attempts.delayNanos();
         if (delay == 0) {
             attempt();
@@ -536,7 +531,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     void onDeadline() {
         UpstreamStream taken = connection;
-        if (exchange.phase == Phase.RESPOND) {
+        if (exchange.phase() == Phase.RESPOND) {
             abandon();
             boolean total = System.nanoTime() >= endBefore;
             exchange.cutOff(total ? GrpcCode.DEADLINE_EXCEEDED : GrpcCode.UNAVAILABLE, "The call took too long");

@@ -216,9 +216,9 @@ final class GrpcCall {
         if (web != null) {
             return web.trailers(GrpcMessage.lines(own, message));
         }
-        exchange.addResponseField("Content-Type", CONTENT_TYPE);
-        exchange.addResponseField("grpc-status", String.valueOf(own.number()));
-        exchange.addResponseField("grpc-message", GrpcMessage.encode(message));
+        exchange.response().addHeader("Content-Type", CONTENT_TYPE);
+        exchange.response().addHeader("grpc-status", String.valueOf(own.number()));
+        exchange.response().addHeader("grpc-message", GrpcMessage.encode(message));
         return NOTHING;
     }
 

@@ -3,11 +3,15 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.config.model.Action;
-import io.weir.node.dataplane.exchange.ExchangeContext.Phase;
+import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.state.Filter;
+import io.weir.node.state.RequestBody;
 import io.weir.node.state.RequestTranslation;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.Problem;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -17,10 +21,20 @@ import org.jspecify.annotations.Nullable;
  * The body of a request where filters want the whole of it before they decide: collected within bounds, and translated if that
  * is due. Most exchanges never use it. One exchange at a time; only on its loop.
  */
-final class HeldBody {
+final class HeldBody implements RequestBody {
+    private static final FieldName CONTENT_LENGTH = FieldName.of("content-length");
+
+    /** Not applied yet; the first one is nearest to the client. */
+    final List<Supplier<RequestTranslation>> translations = new ArrayList<>(0);
+    /** Forwarded in place of the client's body. */
+    byte @Nullable [] replacement;
+
     private final Exchange exchange;
     private final BodyCollector collector = new BodyCollector();
     private @Nullable WholeBody translated;
+    private long limit;
+    /** Limits a body that is collected before it is translated. */
+    private int maxUntranslated;
 
     HeldBody(Exchange exchange) {
         this.exchange = exchange;
@@ -31,9 +45,9 @@ final class HeldBody {
         return collector.isActive();
     }
 
-    /** The data, or null until all is there. */
-    byte @Nullable [] data() {
-        byte[] own = exchange.ownBody;
+    @Override
+    public byte @Nullable [] bytes() {
+        byte[] own = replacement;
         return own == null ? collector.body() : own;
     }
 
@@ -43,39 +57,80 @@ final class HeldBody {
         return collector.wire();
     }
 
-    /** So many bytes are forwarded in place of what was collected. */
-    void replaced(long bytes) {
-        collector.replaced(bytes);
+    void begin() {
+        translations.clear();
+        replacement = null;
+        limit = Long.MAX_VALUE;
+    }
+
+    @Override
+    public long length() {
+        if (replacement != null) {
+            return replacement.length;
+        }
+        FieldTable headers = exchange.request.fields();
+        BodyReader reader = exchange.bodyReader();
+        boolean framed =
+                headers.contentLength() < 0 && reader.framing() == BodyReader.Framing.FRAMES && !reader.ended();
+        return framed || headers.chunked() || !translations.isEmpty() ? -1 : Math.max(0, headers.contentLength());
+    }
+
+    @Override
+    public void limit(long maxBytes) {
+        limit = Math.min(limit, maxBytes);
+    }
+
+    /** The lower one of the limits of the listener and of the filters. */
+    long maxBytes() {
+        long ofListener = exchange.client().terms().bodyBytes();
+        return ofListener == 0 ? limit : Math.min(ofListener, limit);
+    }
+
+    @Override
+    public void replace(byte[] body) {
+        collector.replaced(body.length);
+        replacement = body;
+        exchange.changes.setHeader(CONTENT_LENGTH, String.valueOf(body.length));
+    }
+
+    @Override
+    public void translate(int maxBytes, Supplier<RequestTranslation> translation) {
+        if (translations.isEmpty()) {
+            maxUntranslated = Math.max(maxBytes, TranslatedBody.PART);
+        }
+        translations.add(translation);
+        exchange.changes.removeHeader(CONTENT_LENGTH);
+        exchange.changes.dropTrailers();
     }
 
     /** Whether what is to be translated is there already, or is so short that it is better held than sent without a length. */
     boolean isDue() {
-        if (exchange.bodyTranslations.isEmpty() || !(exchange.route().action() instanceof Action.Forward)) {
+        if (translations.isEmpty() || !(exchange.route().action() instanceof Action.Forward)) {
             return false;
         }
         long told = exchange.request.fields().contentLength();
-        return data() != null || told >= 0 && told <= TranslatedBody.PART;
+        return bytes() != null || told >= 0 && told <= TranslatedBody.PART;
     }
 
-    /** See {@link io.weir.node.state.FilterContext#collectBody}. */
-    Filter.Outcome collect(int mostBytes, Runnable then) {
-        if (exchange.bodyTranslations.isEmpty()) {
+    @Override
+    public Filter.Outcome collect(int mostBytes, Runnable then) {
+        if (translations.isEmpty()) {
             return collectAsItIs(mostBytes, then);
         }
-        Filter.Outcome collected = collectAsItIs(exchange.mostHeld, () -> goOn(translate(mostBytes, then), then));
-        return collected == Filter.Outcome.CONTINUE ? translate(mostBytes, then) : collected;
+        Filter.Outcome collected = collectAsItIs(maxUntranslated, () -> goOn(translateWhole(mostBytes, then), then));
+        return collected == Filter.Outcome.CONTINUE ? translateWhole(mostBytes, then) : collected;
     }
 
     private Filter.Outcome collectAsItIs(int mostBytes, Runnable then) {
-        byte[] known = data();
+        byte[] known = bytes();
         if (known == null && exchange.bodyReader().ended()) {
             collector.nothing();
             return Filter.Outcome.CONTINUE;
         }
-        if (exchange.ownBody != null && known != null && known.length <= mostBytes) {
+        if (replacement != null && known != null && known.length <= mostBytes) {
             return Filter.Outcome.CONTINUE; // a client's body is bounded by more than a filter's
         }
-        long most = Math.min(mostBytes, exchange.mostBody());
+        long most = Math.min(mostBytes, maxBytes());
         if (known == null ? exchange.request.fields().contentLength() > most : known.length > most) {
             exchange.deny(Problems.BODY_TOO_LARGE);
             return Filter.Outcome.ANSWERED;
@@ -84,9 +139,9 @@ final class HeldBody {
             return Filter.Outcome.CONTINUE;
         }
         collector.begin((int) most, then);
-        if (exchange.phase == Phase.AWAIT) {
+        if (exchange.phase() == Phase.AWAIT) {
             exchange.loop.events().execute(() -> {
-                if (exchange.phase == Phase.AWAIT && collector.isActive()) {
+                if (exchange.phase() == Phase.AWAIT && collector.isActive()) {
                     exchange.awaitOthersOrBody();
                 }
             });
@@ -95,14 +150,14 @@ final class HeldBody {
     }
 
     /** All of the body is there. */
-    private Filter.Outcome translate(int mostBytes, Runnable then) {
-        byte[] known = data();
+    private Filter.Outcome translateWhole(int mostBytes, Runnable then) {
+        byte[] known = bytes();
         if (known == null) {
             throw new IllegalStateException("the body was collected");
         }
-        WholeBody whole = new WholeBody(exchange.loop.events(), List.copyOf(exchange.bodyTranslations), mostBytes);
+        WholeBody whole = new WholeBody(exchange.loop.events(), List.copyOf(translations), mostBytes);
         translated = whole;
-        exchange.bodyTranslations.clear();
+        translations.clear();
         boolean done = whole.translate(known, () -> goOn(take(whole), then));
         return done ? take(whole) : Filter.Outcome.WAIT;
     }
@@ -113,7 +168,7 @@ final class HeldBody {
             exchange.deny(problem);
             return Filter.Outcome.ANSWERED;
         }
-        exchange.replaceBody(whole.bytes());
+        replace(whole.bytes());
         return Filter.Outcome.CONTINUE;
     }
 
@@ -146,6 +201,7 @@ final class HeldBody {
     /** Lets everything go. */
     void clear() {
         collector.clear();
+        replacement = null;
         WholeBody known = translated;
         translated = null;
         if (known != null) {

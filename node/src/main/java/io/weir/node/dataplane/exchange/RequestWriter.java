@@ -26,14 +26,6 @@ final class RequestWriter {
 
     private RequestWriter() {}
 
-    /** What filters ask of the forwarded request. */
-    record Wishes(
-            List<FieldName> droppedFields,
-            List<byte[]> lines,
-            List<ExchangeContext.OwnField> fields,
-            List<String> droppedParameters,
-            List<String> droppedCookies) {}
-
     /**
      * @param chunked whether the body goes there in chunks
      * @param trailers whether the wire carries the answer's trailers, so that asking for them is of use
@@ -41,7 +33,7 @@ final class RequestWriter {
     static void write(HeadBytes out, Exchange exchange, boolean chunked, boolean trailers) {
         ParsedRequest request = exchange.request;
         RouteSheet sheet = exchange.sheet();
-        Wishes wishes = exchange.wishes;
+        RequestChanges changes = exchange.changes;
         Peer peer = exchange.client().peer();
         byte[] buffer = request.buffer();
         target(out.clear(), exchange, sheet);
@@ -50,8 +42,8 @@ final class RequestWriter {
                 .add(buffer, request.authorityStart(), request.authorityEnd())
                 .line();
         boolean trusted = peer.trusted();
-        fields(out, request, sheet, wishes, exchange.call, trusted);
-        CookieLines.write(out, request, sheet, wishes);
+        fields(out, request, sheet, changes, exchange.call, trusted);
+        CookieLines.write(out, request, sheet, changes);
         if (chunked) {
             out.add(CHUNKED);
         }
@@ -61,20 +53,20 @@ final class RequestWriter {
         if (trailers && (exchange.call.needsTrailers() || asksForTrailers(request))) {
             out.add(TE);
         }
-        ClientFields.write(out, request, peer, exchange.requestId, sheet.withheld | exchange.withheld);
+        ClientFields.write(out, request, peer, exchange.requestId, sheet.withheld | exchange.changes.withheld);
         out.add(request.http10() ? VIA_10 : exchange.client().viaLine());
-        exchange.call.writeTimeout(out, exchange.upstreamStartNanos);
-        List<byte[]> lines = wishes.lines;
+        exchange.call.writeTimeout(out, exchange.record.upstreamStartNanos);
+        List<byte[]> lines = changes.requestLines;
         for (int i = 0; i < lines.size(); i++) {
             out.add(lines.get(i));
         }
-        ownFields(out, wishes.fields);
+        ownFields(out, changes.ownFields);
         out.add(sheet.requestLines).line();
     }
 
-    private static void ownFields(HeadBytes out, List<ExchangeContext.OwnField> fields) {
+    private static void ownFields(HeadBytes out, List<RequestChanges.OwnField> fields) {
         for (int i = 0; i < fields.size(); i++) {
-            ExchangeContext.OwnField field = fields.get(i);
+            RequestChanges.OwnField field = fields.get(i);
             out.add(field.name().toString()).add(NAME_END).add(field.value()).line();
         }
     }
@@ -91,14 +83,14 @@ final class RequestWriter {
 
     private static void target(HeadBytes out, Exchange exchange, RouteSheet sheet) {
         ParsedRequest request = exchange.request;
-        String own = exchange.ownTarget;
+        String own = exchange.changes.ownTarget;
         if (own != null) {
-            out.add(exchange.ownMethod).add(' ').add(own);
+            out.add(exchange.changes.ownMethod).add(' ').add(own);
             return;
         }
         out.add(request.buffer(), request.methodStart(), request.methodEnd()).add(' ');
         path(out, request, sheet);
-        query(out, request, exchange.wishes.droppedParameters);
+        query(out, request, exchange.changes.droppedParameters);
     }
 
     static void path(HeadBytes out, ParsedRequest request, RouteSheet sheet) {
@@ -161,7 +153,12 @@ final class RequestWriter {
     }
 
     private static void fields(
-            HeadBytes out, ParsedRequest request, RouteSheet sheet, Wishes wishes, GrpcCall call, boolean trusted) {
+            HeadBytes out,
+            ParsedRequest request,
+            RouteSheet sheet,
+            RequestChanges changes,
+            GrpcCall call,
+            boolean trusted) {
         FieldTable fields = request.fields();
         byte[] buffer = request.buffer();
         int count = fields.count();
@@ -170,8 +167,8 @@ final class RequestWriter {
             if (isKept(fields, field, trusted)
                     && !fields.isNamedByConnection(field)
                     && !sheet.removesFromRequest(buffer, fields, field)
-                    && !isDropped(buffer, fields, field, wishes.droppedFields)
-                    && !CookieLines.edits(buffer, fields, field, wishes)
+                    && !isDropped(buffer, fields, field, changes.droppedFields)
+                    && !CookieLines.edits(buffer, fields, field, changes)
                     && !call.rewrites(buffer, fields, field)) {
                 continue;
             }

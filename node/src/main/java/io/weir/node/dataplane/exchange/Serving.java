@@ -70,8 +70,8 @@ final class Serving {
             throw new IllegalStateException("what was stored is no head: " + head.fault());
         }
         active = true;
-        exchange.status = head.status();
-        exchange.bytesOut = 0;
+        exchange.record.status = head.status();
+        exchange.record.bytesOut = 0;
         position = from;
         end = from + length;
         BodyReader.Framing framing = length == 0 ? BodyReader.Framing.NONE : BodyReader.Framing.LENGTH;
@@ -94,7 +94,7 @@ final class Serving {
                 ? HeldBytes.of(body, position, most)
                 : Unpooled.wrappedBuffer(source.from(position, most));
         position += bytes.readableBytes();
-        exchange.bytesOut += bytes.readableBytes();
+        exchange.record.bytesOut += bytes.readableBytes();
         return bytes;
     }
 

@@ -90,7 +90,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     /** Whether all behind the head can go through without being looked at. */
     private boolean isUntouched(ParsedResponse answer, ParsedResponse said) {
         return chain.isAsIs()
-                && exchange.ownTarget == null
+                && exchange.changes.ownTarget == null
                 && said.status() == answer.status()
                 && said.fields().chunked() == answer.fields().chunked()
                 && said.fields().contentLength() == answer.fields().contentLength();

@@ -104,7 +104,7 @@ final class Tunnel {
     /** {@code ended}: nothing more comes from it. */
     void fromBackend(ByteBuf in, int start, int length, boolean ended) {
         int passed = pass(toClient, in, start, start + length);
-        exchange.bytesOut += passed;
+        exchange.record.bytesOut += passed;
         recorder().tunnelMoved(exchange.route(), 0, passed);
         if (passed > 0) {
             exchange.client().sendPart(in, start, passed, false);

@@ -30,18 +30,18 @@ final class Upload implements TranslatedBody.Taker {
 
     /** Before the first attempt, at an endpoint that speaks this. */
     void prepare(UpstreamProtocol protocol) {
-        byte[] own = exchange.ownBody;
-        ByteBuf collected = own == null ? exchange.collected() : Unpooled.wrappedBuffer(own);
+        byte[] own = exchange.held.replacement;
+        ByteBuf collected = own == null ? exchange.held.wire() : Unpooled.wrappedBuffer(own);
         if (collected != null) {
             replay.keepWhole(collected);
         }
         // What HTTP/2 refuses has not been acted upon: then all can be sent again.
         boolean mayBeRefused = protocol != UpstreamProtocol.HTTP_1_1;
-        if (!exchange.bodyReader().ended() && !exchange.retriedMethod().isIdempotent() && !mayBeRefused) {
+        if (!exchange.bodyReader().ended() && !exchange.changes.retriedMethod().isIdempotent() && !mayBeRefused) {
             replay.giveUp();
         }
-        if (!exchange.bodyTranslations.isEmpty()) {
-            translated = new TranslatedBody(exchange.loop.events(), exchange.bodyTranslations, this);
+        if (!exchange.held.translations.isEmpty()) {
+            translated = new TranslatedBody(exchange.loop.events(), exchange.held.translations, this);
         }
     }
 
@@ -52,7 +52,7 @@ final class Upload implements TranslatedBody.Taker {
 
     /** Before the head goes to {@code to}. */
     void begin(UpstreamStream to) {
-        byte[] own = exchange.ownBody;
+        byte[] own = exchange.held.replacement;
         long told = translated == null ? exchange.request.fields().contentLength() : -1;
         stream.begin(to, framing(), own == null ? told : own.length);
     }
@@ -66,7 +66,7 @@ final class Upload implements TranslatedBody.Taker {
     }
 
     private BodyReader.Framing framing() {
-        byte[] own = exchange.ownBody;
+        byte[] own = exchange.held.replacement;
         if (translated != null) {
             return BodyReader.Framing.FRAMES;
         } else if (own == null) {
@@ -90,7 +90,7 @@ final class Upload implements TranslatedBody.Taker {
 
     private void end() {
         if (!isEmpty()) {
-            boolean clients = exchange.ownBody == null && translated == null;
+            boolean clients = exchange.held.replacement == null && translated == null;
             stream.part(
                     Unpooled.EMPTY_BUFFER, true, clients ? exchange.bodyReader().trailers() : Chunks.NO_TRAILERS);
         }
@@ -126,7 +126,7 @@ final class Upload implements TranslatedBody.Taker {
         ByteBuf plain = inChunks ? Unpooled.buffer(in.readableBytes()) : null;
         int start = in.readerIndex();
         body.read(in, plain);
-        if (body.bad() || body.data() > exchange.mostBody()) {
+        if (body.bad() || body.data() > exchange.held.maxBytes()) {
             forwarding.rejectBody(body.bad() ? Problems.BAD_BODY : Problems.BODY_TOO_LARGE);
             return;
         }

@@ -8,7 +8,6 @@ import io.weir.config.adapt.Operation;
 import io.weir.config.model.Api;
 import io.weir.config.model.BodyFormat;
 import io.weir.node.filter.coding.CodedFields;
-import io.weir.node.filter.coding.PlainAnswer;
 import io.weir.node.filter.validate.JsonEncoding;
 import io.weir.node.filter.validate.JsonText;
 import io.weir.node.filter.work.BoundedWork;
@@ -70,10 +69,10 @@ final class AdaptFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        String field = exchange.requestField(CONTENT_TYPE);
+        String field = exchange.request().header(CONTENT_TYPE);
         MediaType type = field == null ? null : MediaType.parse(field);
         Asked asked = asked(exchange, type);
-        if (exchange.bodyLength() == 0
+        if (exchange.body().length() == 0
                 || type != null && BodyFormat.isFile(type.essence())
                 || !version.chain().readsRequest(asked.operation)) {
             return conclude(exchange, adapted(asked.message(null)));
@@ -82,14 +81,14 @@ final class AdaptFilter implements Filter {
             return unread(exchange, asked);
         }
         if (CodedFields.isCoded(exchange)) {
-            exchange.addResponseField("Accept-Encoding", "identity");
+            exchange.response().addHeader("Accept-Encoding", "identity");
             return deny(exchange, ENCODED);
         }
         return collect(exchange, () -> collected(exchange, asked));
     }
 
     private Outcome collect(FilterContext exchange, Supplier<Outcome> then) {
-        Outcome collected = exchange.collectBody(version.mostBytes(), () -> {
+        Outcome collected = exchange.body().collect(version.mostBytes(), () -> {
             Outcome outcome = then.get();
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -101,18 +100,18 @@ final class AdaptFilter implements Filter {
     /** A body that rules cannot read is refused where one of them is for it, unless there turns out to be none. */
     private Outcome unread(FilterContext exchange, Asked asked) {
         Adapted adapted = adapted(Message.unread(asked.operation, asked.query, asked.fields::get));
-        if (!NOT_JSON.equals(adapted.refused) || exchange.bodyLength() > 0) {
+        if (!NOT_JSON.equals(adapted.refused) || exchange.body().length() > 0) {
             return conclude(exchange, adapted);
         }
         return collect(exchange, () -> {
-            byte[] body = exchange.body();
+            byte[] body = exchange.body().bytes();
             boolean none = body == null || body.length == 0;
             return conclude(exchange, none ? adapted(asked.message(null)) : adapted);
         });
     }
 
     private Outcome collected(FilterContext exchange, Asked asked) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         if (body == null || body.length == 0) {
             return conclude(exchange, adapted(asked.message(null)));
         }
@@ -141,21 +140,22 @@ final class AdaptFilter implements Filter {
     private Asked asked(FilterContext exchange, @Nullable MediaType type) {
         Map<String, String> fields = new HashMap<>();
         for (FieldName name : version.fieldsRead()) {
-            String value = exchange.requestField(name);
+            String value = exchange.request().header(name);
             if (value != null) {
                 fields.put(name.toString(), value);
             }
         }
         boolean usual = (exchange.head().method().bit() & USUAL_WITH_BODY) != 0;
-        Operation operation =
-                Operation.of(exchange.head().methodText(), version.naming().rest(exchange.forwardedPath()));
+        Operation operation = Operation.of(
+                exchange.head().methodText(),
+                version.naming().rest(exchange.request().path()));
         boolean patches = type != null && PATCHES.contains(type.essence());
         return new Asked(
                 patches ? operation.asPartial() : operation,
-                exchange.forwardedQuery(),
+                exchange.request().query(),
                 fields,
                 type == null ? "" : type.charset(),
-                usual && exchange.bodyLength() == 0);
+                usual && exchange.body().length() == 0);
     }
 
     private Adapted read(Asked asked, byte[] body) {
@@ -188,17 +188,17 @@ final class AdaptFilter implements Filter {
         Problem refused = adapted.refused;
         if (refused != null) {
             if (refused.equals(NOT_JSON)) {
-                exchange.addResponseField("Accept", JSON);
+                exchange.response().addHeader("Accept", JSON);
             } else if (refused.equals(JSON_PATCH)) {
-                exchange.addResponseField("Accept-Patch", MERGE_PATCH);
+                exchange.response().addHeader("Accept-Patch", MERGE_PATCH);
             }
             return deny(exchange, refused);
         }
         Message message = adapted.message;
         message.fields()
                 .forEach((name, value) -> value.ifPresentOrElse(
-                        text -> exchange.setRequestField(FieldName.of(name), text),
-                        () -> exchange.dropRequestField(FieldName.of(name))));
+                        text -> exchange.request().setHeader(FieldName.of(name), text),
+                        () -> exchange.request().removeClientHeader(FieldName.of(name))));
         if (adapted.body != null) {
             replace(exchange, adapted.body);
         }
@@ -210,23 +210,24 @@ final class AdaptFilter implements Filter {
     }
 
     private static void replace(FilterContext exchange, byte[] body) {
-        String type = exchange.bodyLength() == 0 ? JSON : exchange.requestField(CONTENT_TYPE);
-        exchange.setRequestField(CONTENT_TYPE, type == null ? JSON : JsonEncoding.typeOfUtf8(type));
-        exchange.replaceBody(body);
+        String type = exchange.body().length() == 0 ? JSON : exchange.request().header(CONTENT_TYPE);
+        exchange.request().setHeader(CONTENT_TYPE, type == null ? JSON : JsonEncoding.typeOfUtf8(type));
+        exchange.body().replace(body);
         drop(exchange, OF_THE_BODY);
     }
 
     private static void drop(FilterContext exchange, FieldName[] names) {
         for (FieldName name : names) {
-            exchange.dropRequestField(name);
+            exchange.request().removeClientHeader(name);
         }
     }
 
     private void name(FilterContext exchange, Message message) {
         VersionNaming naming = version.naming();
-        exchange.forwardAs(exchange.forwardedMethod(), naming.path(message.path()), naming.query(message.query()));
+        exchange.request()
+                .setTarget(exchange.request().method(), naming.path(message.path()), naming.query(message.query()));
         if (naming.by() == Api.By.HEADER) {
-            exchange.setRequestField(FieldName.of(naming.name()), naming.other());
+            exchange.request().setHeader(FieldName.of(naming.name()), naming.other());
         } else if (naming.by() == Api.By.MEDIA_TYPE) {
             rename(exchange, ACCEPT);
             rename(exchange, CONTENT_TYPE);
@@ -234,10 +235,10 @@ final class AdaptFilter implements Filter {
     }
 
     private void rename(FilterContext exchange, FieldName name) {
-        String value = exchange.requestField(name);
+        String value = exchange.request().header(name);
         String renamed = value == null ? null : version.naming().mediaTypes(value);
         if (renamed != null && !renamed.equals(value)) {
-            exchange.setRequestField(name, renamed);
+            exchange.request().setHeader(name, renamed);
         }
     }
 
@@ -251,9 +252,9 @@ final class AdaptFilter implements Filter {
         String host = asked.text(asked.hostStart(), asked.authorityEnd());
         boolean head = asked.method() == Method.HEAD;
         String requestId = exchange.requestId();
-        exchange.translateAnswer(() -> new AdaptedAnswer(version, operations, host, head, requestId, workers));
+        exchange.response().translate(() -> new AdaptedAnswer(version, operations, host, head, requestId, workers));
         if (reads || version.chain().readsAnswer(operations, BAD)) {
-            PlainAnswer.ask(exchange, version.mostBytes());
+            exchange.response().decode(version.mostBytes());
         }
     }
 

@@ -73,7 +73,7 @@ public final class VersionNameFilter implements Filter {
             told = MediaVersions.renamed(told, other, chosen);
         }
         if (!told.equals(accepted)) {
-            exchange.setRequestField(ACCEPT, told);
+            exchange.request().setHeader(ACCEPT, told);
         }
     }
 }

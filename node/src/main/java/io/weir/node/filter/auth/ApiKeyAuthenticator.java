@@ -88,7 +88,7 @@ final class ApiKeyAuthenticator implements Authenticator {
                 && scheme.length == 0
                 && Schemes.hasTwin(exchange.head(), field, spellings)) {
             // Nobody examines it, whatever the policy forwards.
-            exchange.dropRequestField(spellings);
+            exchange.request().removeClientHeader(spellings);
         }
         return range;
     }

@@ -188,10 +188,10 @@ public final class AuthenticateFilter implements Filter {
         if (!found.isEmpty()) {
             Identity identity = found.size() == 1 ? found.get(0) : merged(found);
             exchange.identify(identity);
-            exchange.addRequestLines(identity.requestLines());
+            exchange.request().addLines(identity.requestLines());
             byte[] lines = forwarded.lines(identity);
             if (lines.length > 0) {
-                exchange.addRequestLines(lines);
+                exchange.request().addLines(lines);
             }
         }
         return Outcome.CONTINUE;
@@ -201,7 +201,7 @@ public final class AuthenticateFilter implements Filter {
         for (int i = 0; i < results.length; i++) {
             LoginPages pages = authenticators[i].login();
             if (pages != null && results[i] instanceof Result.Stranger) {
-                exchange.explain(reason(results));
+                exchange.log().denialReason(reason(results));
                 return pages.refuse(exchange, STRANGER);
             }
         }
@@ -209,7 +209,7 @@ public final class AuthenticateFilter implements Filter {
         if (begun != null) {
             return begun;
         }
-        exchange.explain(reason(results));
+        exchange.log().denialReason(reason(results));
         challenge(exchange, results);
         exchange.deny(UNAUTHENTICATED);
         return Outcome.ANSWERED;
@@ -304,9 +304,9 @@ public final class AuthenticateFilter implements Filter {
             challenges.add(authenticators[i].challenge(results[i] instanceof Result.Wrong));
         }
         challenges.remove("");
-        challenges.forEach(challenge -> exchange.addResponseField("WWW-Authenticate", challenge));
+        challenges.forEach(challenge -> exchange.response().addHeader("WWW-Authenticate", challenge));
         if (!wanted.isEmpty()) {
-            exchange.addResponseField("Accept-Signature", wanted);
+            exchange.response().addHeader("Accept-Signature", wanted);
         }
     }
 }

@@ -45,14 +45,14 @@ public final class AuthorizeFilter implements Filter {
         }
         ConsumerPlan consumer = exchange.consumer();
         if (truth == Truth.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
-            exchange.explain(DenialReason.GROUPS_LEFT_OUT);
+            exchange.log().denialReason(DenialReason.GROUPS_LEFT_OUT);
         }
         if (mightBeSomebody(subject)) {
             Outcome begun = authenticate == null ? null : authenticate.askToLogIn(exchange);
             if (begun != null) {
                 return begun;
             }
-            challenges.forEach(challenge -> exchange.addResponseField("WWW-Authenticate", challenge));
+            challenges.forEach(challenge -> exchange.response().addHeader("WWW-Authenticate", challenge));
             exchange.deny(AuthenticateFilter.UNAUTHENTICATED);
         } else {
             askForScopes(exchange, subject);
@@ -73,9 +73,11 @@ public final class AuthorizeFilter implements Filter {
         Set<String> needed =
                 identity != null && TokenAuthenticator.hasShown(identity) ? decision.neededScopes(subject) : Set.of();
         if (!needed.isEmpty()) {
-            exchange.addResponseField(
-                    "WWW-Authenticate",
-                    "Bearer realm=\"weir\", error=\"insufficient_scope\", scope=\"" + String.join(" ", needed) + "\"");
+            exchange.response()
+                    .addHeader(
+                            "WWW-Authenticate",
+                            "Bearer realm=\"weir\", error=\"insufficient_scope\", scope=\"" + String.join(" ", needed)
+                                    + "\"");
         }
     }
 }

@@ -146,7 +146,7 @@ final class BasicAuthenticator implements Authenticator {
                     exchange.loop());
             return Result.PENDING;
         } catch (RejectedExecutionException full) {
-            exchange.addResponseField("Retry-After", "1");
+            exchange.response().addHeader("Retry-After", "1");
             exchange.deny(OVERLOADED);
             return Result.ANSWERED;
         }

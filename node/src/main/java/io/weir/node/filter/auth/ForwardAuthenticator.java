@@ -85,7 +85,7 @@ final class ForwardAuthenticator implements Authenticator {
     @Override
     public void strip(FilterContext exchange) {
         for (FieldName name : told) {
-            exchange.dropRequestField(name);
+            exchange.request().removeClientHeader(name);
         }
         if (usesAuthorization) {
             stripping.field(exchange, AUTHORIZATION);
@@ -122,7 +122,7 @@ final class ForwardAuthenticator implements Authenticator {
             }
         }
         if (!lines.isEmpty()) {
-            exchange.addRequestLines(lines.toString().getBytes(StandardCharsets.US_ASCII));
+            exchange.request().addLines(lines.toString().getBytes(StandardCharsets.US_ASCII));
         }
         String consumer = policy.consumerField().map(name -> first(reply, name)).orElse("");
         return consumer.isEmpty() ? Result.NOBODY : new Result.Known(identity(consumer));
@@ -137,11 +137,11 @@ final class ForwardAuthenticator implements Authenticator {
     private static void passOn(FilterContext exchange, HttpCalls.Reply reply) {
         for (String name : PASSED_ON) {
             for (String value : reply.fields().getOrDefault(lower(name), List.of())) {
-                exchange.addResponseField(name, value);
+                exchange.response().addHeader(name, value);
             }
         }
         String type = first(reply, "Content-Type");
-        exchange.answer(reply.status(), type == null ? "text/plain" : type, reply.body());
+        exchange.response().send(reply.status(), type == null ? "text/plain" : type, reply.body());
     }
 
     private static @Nullable String first(HttpCalls.Reply reply, String name) {
@@ -171,7 +171,7 @@ final class ForwardAuthenticator implements Authenticator {
             Map<String, String> fields = new LinkedHashMap<>();
             for (int i = 0; i < names.length; i++) {
                 String value = names[i].equals(COOKIE)
-                        ? Objects.requireNonNullElse(exchange.requestField(COOKIE), "") // without the gateway's own
+                        ? Objects.requireNonNullElse(exchange.request().header(COOKIE), "") // without the gateway's own
                         : values(head, names[i]);
                 if (!value.isEmpty()) {
                     fields.put(copied.get(i), value);

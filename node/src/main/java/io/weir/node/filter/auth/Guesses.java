@@ -110,7 +110,7 @@ final class Guesses {
 
     static void refuse(FilterContext exchange, long pauseNanos) {
         long seconds = (pauseNanos - 1) / NANOS_PER_SECOND + 1;
-        exchange.addResponseField("Retry-After", Long.toString(seconds));
+        exchange.response().addHeader("Retry-After", Long.toString(seconds));
         exchange.deny(TOO_MANY);
     }
 

@@ -32,7 +32,7 @@ final class LoginCookies {
         for (String name : Cookies.names(exchange.head(), session)) {
             boolean ofSession = name.length() == session.length() || isPart(name);
             if (ofSession ? !keepsSession : isOfLogin(exchange.head(), name)) {
-                exchange.dropRequestCookie(name);
+                exchange.request().removeCookie(name);
             }
         }
     }
@@ -113,6 +113,6 @@ final class LoginCookies {
 
     private static void set(
             FilterContext exchange, String name, String value, int parts, String attributes, String gone) {
-        exchange.addResponseField("Set-Cookie", name + "=" + value + (parts == 0 ? gone : attributes));
+        exchange.response().addHeader("Set-Cookie", name + "=" + value + (parts == 0 ? gone : attributes));
     }
 }

@@ -36,8 +36,8 @@ record LoginNotice(String title, String text, String action, String target) {
 
     /** With the problem's status. */
     void answer(FilterContext exchange, Problem problem) {
-        exchange.addResponseField("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
-        exchange.addResponseField("X-Content-Type-Options", "nosniff");
+        exchange.response().addHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
+        exchange.response().addHeader("X-Content-Type-Options", "nosniff");
         String page = PAGE.formatted(
                 escaped(title),
                 escaped(text),
@@ -45,7 +45,7 @@ record LoginNotice(String title, String text, String action, String target) {
                 escaped(target),
                 escaped(problem.type()),
                 escaped(exchange.requestId()));
-        exchange.answer(problem.status(), "text/html; charset=utf-8", page.getBytes(StandardCharsets.UTF_8));
+        exchange.response().send(problem.status(), "text/html; charset=utf-8", page.getBytes(StandardCharsets.UTF_8));
     }
 
     /** For text and for values between quotes. */

@@ -122,25 +122,26 @@ final class LoginPages {
                     && logins.await(exchange.loop(), () -> exchange.resume(begin(exchange, returnTo, false)));
             return waits ? Outcome.WAIT : deny(exchange, UNAVAILABLE);
         }
-        exchange.addResponseField(
-                "Set-Cookie",
-                start.cookie() + "=" + start.value()
-                        + attributes(
-                                exchange,
-                                loginPath(),
-                                isForHost() ? Logins.GOOD_FOR_SECONDS : Logins.REMEMBERED_SECONDS));
+        exchange.response()
+                .addHeader(
+                        "Set-Cookie",
+                        start.cookie() + "=" + start.value()
+                                + attributes(
+                                        exchange,
+                                        loginPath(),
+                                        isForHost() ? Logins.GOOD_FOR_SECONDS : Logins.REMEMBERED_SECONDS));
         return redirect(exchange, 302, start.location());
     }
 
     private static Outcome redirect(FilterContext exchange, int status, String location) {
-        exchange.addResponseField("Location", location);
-        exchange.addResponseField("Cache-Control", "no-store");
-        exchange.answer(status, "", NO_BODY);
+        exchange.response().addHeader("Location", location);
+        exchange.response().addHeader("Cache-Control", "no-store");
+        exchange.response().send(status, "", NO_BODY);
         return Outcome.ANSWERED;
     }
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
-        exchange.addResponseField("Cache-Control", "no-store");
+        exchange.response().addHeader("Cache-Control", "no-store");
         exchange.deny(problem);
         return Outcome.ANSWERED;
     }
@@ -182,7 +183,7 @@ final class LoginPages {
             boolean in = wantsPage(head) && cookies.read(head, logins.sessions()) != null;
             return in ? redirect(exchange, 302, base(exchange) + "/") : fail(exchange, "/");
         }
-        exchange.addResponseField("Set-Cookie", logins.cookie(state) + "=" + attributes(exchange, loginPath(), 0));
+        exchange.response().addHeader("Set-Cookie", logins.cookie(state) + "=" + attributes(exchange, loginPath(), 0));
         Logins.Return brought = new Logins.Return(state, parameter(head, "code"), parameter(head, "iss"));
         boolean waits = !logins.isReady()
                 && logins.await(exchange.loop(), () -> exchange.resume(end(exchange, brought, ticket)));
@@ -243,12 +244,12 @@ final class LoginPages {
 
     /** The issuer says that sessions have ended (OpenID Connect Back-Channel Logout §2.5). */
     private Outcome endSessions(FilterContext exchange) {
-        Outcome collected = exchange.collectBody(MAX_FORM_LENGTH, () -> exchange.resume(readLogout(exchange)));
+        Outcome collected = exchange.body().collect(MAX_FORM_LENGTH, () -> exchange.resume(readLogout(exchange)));
         return collected == Outcome.CONTINUE ? readLogout(exchange) : collected;
     }
 
     private Outcome readLogout(FilterContext exchange) {
-        byte[] form = exchange.body();
+        byte[] form = exchange.body().bytes();
         long range = form == null ? -1 : QueryBytes.find(form, 0, form.length, LOGOUT_TOKEN);
         if (range < 0) {
             return answered(exchange, 400);
@@ -262,9 +263,9 @@ final class LoginPages {
     }
 
     private static Outcome answered(FilterContext exchange, int status) {
-        exchange.addResponseField("Cache-Control", "no-store");
+        exchange.response().addHeader("Cache-Control", "no-store");
         if (status == 200) {
-            exchange.answer(status, "", NO_BODY);
+            exchange.response().send(status, "", NO_BODY);
         } else {
             exchange.deny(status == 400 ? BAD_LOGOUT : UNAVAILABLE);
         }

@@ -94,7 +94,7 @@ final class OidcAuthenticator implements Authenticator {
     private void setSession(FilterContext exchange, String value) {
         pages.setSession(exchange, value);
         // The backend may let caches store its answer, with this person's cookie in it (RFC 9111 §7.3).
-        exchange.addResponseField("Cache-Control", "no-store");
+        exchange.response().addHeader("Cache-Control", "no-store");
     }
 
     /** What was concluded holds as long as this document and nothing more is revoked. */

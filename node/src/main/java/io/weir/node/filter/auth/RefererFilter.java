@@ -62,7 +62,7 @@ public final class RefererFilter implements Filter {
             int end = head.valueEnd(field);
             int query = queryStart(head.buffer(), head.valueStart(field), end);
             if (hasCredential(head.buffer(), query, end)) {
-                exchange.setRequestField(REFERER, without(head, head.valueStart(field), query, end));
+                exchange.request().setHeader(REFERER, without(head, head.valueStart(field), query, end));
                 return Outcome.CONTINUE;
             }
         }

@@ -77,7 +77,7 @@ final class SignedExamination {
         if (!(signer instanceof Result.Known) || claim.body() == null) {
             return afterBody(signer);
         }
-        return switch (exchange.collectBody(claim.mostBodyBytes(), () -> goOn(withBody(signer)))) {
+        return switch (exchange.body().collect(claim.mostBodyBytes(), () -> goOn(withBody(signer)))) {
             case CONTINUE -> withBody(signer);
             case ANSWERED -> Result.ANSWERED;
             case WAIT -> Result.PENDING;
@@ -85,7 +85,7 @@ final class SignedExamination {
     }
 
     private Result withBody(Result signer) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         Predicate<byte[]> expected = claim.body();
         if (body == null || expected == null) {
             throw new IllegalStateException("the body was collected");

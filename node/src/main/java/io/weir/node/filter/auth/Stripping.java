@@ -12,19 +12,19 @@ import io.weir.protocol.http.FieldName;
 record Stripping(boolean keeps) {
     void field(FilterContext exchange, FieldName name) {
         if (!keeps) {
-            exchange.dropRequestField(name);
+            exchange.request().removeClientHeader(name);
         }
     }
 
     void parameter(FilterContext exchange, String name) {
         if (!keeps) {
-            exchange.dropQueryParameter(name);
+            exchange.request().removeQueryParameter(name);
         }
     }
 
     void cookie(FilterContext exchange, String name) {
         if (!keeps) {
-            exchange.dropRequestCookie(name);
+            exchange.request().removeCookie(name);
         }
     }
 }

@@ -51,7 +51,7 @@ final class TokenLocation {
         }
         if (place == Place.HEADER && scheme.length == 0 && Schemes.hasTwin(exchange.head(), field, spellings)) {
             // Nobody examines it, whatever the policy forwards.
-            exchange.dropRequestField(spellings);
+            exchange.request().removeClientHeader(spellings);
         }
         return range;
     }

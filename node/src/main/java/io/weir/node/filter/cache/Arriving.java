@@ -189,7 +189,7 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
          * @param then is told where the same comes from its first byte on; empty: there is nothing
          */
         static void search(Wanted wanted, FilterContext reader, Consumer<Optional<GrowingBody>> then) {
-            reader.repeat(own -> new Rest(own, wanted, then).look(1));
+            reader.background().repeat(own -> new Rest(own, wanted, then).look(1));
         }
 
         private Outcome look(int looks) {

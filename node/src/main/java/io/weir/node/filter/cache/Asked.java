@@ -134,7 +134,7 @@ record Asked(
         if (!head.hasQuery()) {
             return path;
         }
-        String query = rule.query(exchange.forwardedQuery());
+        String query = rule.query(exchange.request().query());
         return query.isEmpty() ? path : path + "?" + query;
     }
 

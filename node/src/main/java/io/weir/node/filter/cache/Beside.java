@@ -44,13 +44,15 @@ final class Beside implements PeerFetch.Then {
         Asked whole = asked.whole();
         Flight flight = store.flight(whole, exchange.head());
         if (store.flight(flight.key()) == null) {
-            exchange.repeat(own ->
-                    store.join(flight) == null ? new Beside(own, store, whole, flight, stale, why).begin() : end(own));
+            exchange.background()
+                    .repeat(own -> store.join(flight) == null
+                            ? new Beside(own, store, whole, flight, stale, why).begin()
+                            : end(own));
         }
     }
 
     private Outcome begin() {
-        ITS_OWN.forEach(exchange::dropRequestField);
+        ITS_OWN.forEach(exchange.request()::removeClientHeader);
         return PeerFetch.begin(store, exchange, asked, flight, stale, this) ? Outcome.WAIT : ask();
     }
 
@@ -63,7 +65,7 @@ final class Beside implements PeerFetch.Then {
 
     /** Nobody is there for whom this exchange would have to be answered. */
     static Outcome end(FilterContext exchange) {
-        exchange.answer(204, "", NOTHING);
+        exchange.response().send(204, "", NOTHING);
         return Outcome.ANSWERED;
     }
 

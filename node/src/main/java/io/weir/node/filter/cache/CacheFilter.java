@@ -56,10 +56,10 @@ public final class CacheFilter implements Filter {
             Invalidation.watch(stores, same, exchange);
             return pass(exchange, "method", "");
         }
-        if (exchange.isWebSocket() || exchange.bodyLength() != 0) {
+        if (exchange.isWebSocket() || exchange.body().length() != 0) {
             return Outcome.CONTINUE;
         }
-        rule.surplus(exchange, route).forEach(exchange::dropQueryParameter);
+        rule.surplus(exchange, route).forEach(exchange.request()::removeQueryParameter);
         Asked asked = Asked.of(exchange, rule, route);
         if (asked.preconditions() || !store.isCurrent()) {
             return asked.control().onlyIfCached() ? nothing(exchange) : pass(exchange, "bypass", "");
@@ -127,7 +127,7 @@ public final class CacheFilter implements Filter {
 
     private static Outcome nothing(FilterContext exchange) {
         CacheStatus.passed(exchange, "uri-miss", "only-if-cached");
-        exchange.noteCache("miss");
+        exchange.log().cache("miss");
         exchange.deny(NOT_STORED);
         return Outcome.ANSWERED;
     }
@@ -192,7 +192,7 @@ public final class CacheFilter implements Filter {
             store.land(flight);
         }
         store.figures.misses.increment();
-        exchange.noteCache(stored == null ? "miss" : "stale-miss");
+        exchange.log().cache(stored == null ? "miss" : "stale-miss");
         new Fetch(store, asked, own, stored, why).begin(exchange);
         return Outcome.CONTINUE;
     }
@@ -221,8 +221,8 @@ public final class CacheFilter implements Filter {
         }
         HeadFetch fetch = new HeadFetch(store, asked, stored, why);
         store.figures.misses.increment();
-        exchange.noteCache("stale-miss");
-        if (!exchange.watchAnswer(fetch)) {
+        exchange.log().cache("stale-miss");
+        if (!exchange.response().watch(fetch)) {
             fetch.onOver();
         }
         fetch.prepare(exchange);
@@ -285,7 +285,7 @@ public final class CacheFilter implements Filter {
             exchange.resume(Outcome.ANSWERED);
         } else {
             // Who has waited for as long as a backend may take does not wait for others again.
-            boolean patient = waited(exchange) < Fetch.mostNanos(exchange);
+            boolean patient = waited(exchange) < exchange.route().maxResponseNanos();
             exchange.resume(decide(exchange, asked, patient ? waits : MAX_WAITS, why));
         }
     }
@@ -306,7 +306,7 @@ public final class CacheFilter implements Filter {
 
     private Outcome pass(FilterContext exchange, String why, String detail) {
         store.figures.passed.increment();
-        exchange.noteCache("bypass");
+        exchange.log().cache("bypass");
         CacheStatus.passed(exchange, why, detail);
         return Outcome.CONTINUE;
     }

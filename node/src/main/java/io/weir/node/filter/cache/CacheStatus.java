@@ -10,7 +10,7 @@ final class CacheStatus {
     private CacheStatus() {}
 
     private static void say(FilterContext exchange, String parameters) {
-        exchange.addResponseField(NAME, CACHE + parameters);
+        exchange.response().addHeader(NAME, CACHE + parameters);
     }
 
     /** From the store. {@code ttl}: fresh for so many seconds, negative: stale. */

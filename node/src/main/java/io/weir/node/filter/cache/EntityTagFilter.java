@@ -39,15 +39,15 @@ public final class EntityTagFilter implements Filter {
             state(exchange, Asked.IF_NONE_MATCH);
         }
         state(exchange, IF_MATCH);
-        exchange.translateAnswer(() -> new Marking(digest));
+        exchange.response().translate(() -> new Marking(digest));
         return Outcome.CONTINUE;
     }
 
     /** Conditions about the copy that a client has: only of one that these rules have made. */
     private void copies(FilterContext exchange) {
-        String tags = exchange.requestField(Asked.IF_NONE_MATCH);
+        String tags = exchange.request().header(Asked.IF_NONE_MATCH);
         if (tags == null) {
-            exchange.dropForwardedField(Asked.IF_MODIFIED_SINCE); // of which rules that copy is nobody knows
+            exchange.request().removeHeader(Asked.IF_MODIFIED_SINCE); // of which rules that copy is nobody knows
         } else if (!tags.strip().equals("*")) {
             MarkedTags known = MarkedTags.read(tags, digest);
             set(exchange, Asked.IF_NONE_MATCH, known.list());
@@ -58,35 +58,35 @@ public final class EntityTagFilter implements Filter {
 
     /** Parts of a copy that other rules have made are of no use. */
     private void parts(FilterContext exchange) {
-        String tag = exchange.requestField(Asked.IF_RANGE);
+        String tag = exchange.request().header(Asked.IF_RANGE);
         if (tag == null) {
             return;
         }
         String known = MarkedTags.read(tag, digest).list();
         set(exchange, Asked.IF_RANGE, known);
         if (known.isEmpty()) {
-            exchange.dropForwardedField(Asked.RANGE);
+            exchange.request().removeHeader(Asked.RANGE);
         }
     }
 
     /** Conditions about the resource's state hold whatever the rules were. If-Match compares strongly (RFC 9110 §13.1.1). */
     private static void state(FilterContext exchange, FieldName name) {
-        String tags = exchange.requestField(name);
+        String tags = exchange.request().header(name);
         if (tags == null || tags.strip().equals("*")) {
             return;
         }
         MarkedTags known = MarkedTags.read(tags, null);
         set(exchange, name, name.equals(IF_MATCH) ? known.strongList() : known.list());
         if (name.equals(IF_MATCH) && known.tags().isEmpty() && known.date() != HttpDate.NONE) {
-            exchange.setRequestField(IF_UNMODIFIED_SINCE, HttpDate.format(known.date()));
+            exchange.request().setHeader(IF_UNMODIFIED_SINCE, HttpDate.format(known.date()));
         }
     }
 
     private static void set(FilterContext exchange, FieldName name, String value) {
         if (value.isEmpty()) {
-            exchange.dropForwardedField(name);
+            exchange.request().removeHeader(name);
         } else {
-            exchange.setRequestField(name, value);
+            exchange.request().setHeader(name, value);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.weir.node.filter.cache;
 
-import io.weir.config.model.UpstreamTimeouts;
 import io.weir.node.decide.cache.CacheControl;
 import io.weir.node.decide.cache.Conditions;
 import io.weir.node.decide.cache.Freshness;
@@ -10,7 +9,6 @@ import io.weir.node.decide.cache.Storability.Verdict;
 import io.weir.node.state.AnswerWatch;
 import io.weir.node.state.FilterContext;
 import io.weir.node.state.StoredBody;
-import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
 import java.nio.ByteBuffer;
@@ -54,24 +52,12 @@ final class Fetch implements AnswerWatch {
         return stale;
     }
 
-    /** How long a backend may take for an answer's head. */
-    static long mostNanos(FilterContext request) {
-        UpstreamPlan target = request.target();
-        UpstreamPlan[] all = target == null ? request.route().targets().upstreams() : new UpstreamPlan[] {target};
-        long most = 0;
-        for (UpstreamPlan upstream : all) {
-            UpstreamTimeouts timeouts = upstream.model().timeouts();
-            most = Math.max(most, timeouts.connect().plus(timeouts.response()).toNanos());
-        }
-        return most;
-    }
-
     /** With the request as it is about to be forwarded. */
     void begin(FilterContext request) {
         if (flight != null) {
-            flight.fetching(mostNanos(request));
+            flight.fetching(request.route().maxResponseNanos());
         }
-        if (!request.watchAnswer(this)) {
+        if (!request.response().watch(this)) {
             onOver();
         }
         prepare(request);
@@ -81,15 +67,15 @@ final class Fetch implements AnswerWatch {
     void prepare(FilterContext request) {
         Stored known = stale;
         if (isAboutAPart(request.head())) { // only the whole can be stored, or asked about
-            request.dropRequestField(Asked.RANGE);
-            request.dropRequestField(Asked.IF_RANGE);
+            request.request().removeClientHeader(Asked.RANGE);
+            request.request().removeClientHeader(Asked.IF_RANGE);
         }
         if (known == null || !known.head().hasValidator()) {
             return;
         }
-        request.dropRequestField(Asked.IF_NONE_MATCH);
-        request.dropRequestField(Asked.IF_MODIFIED_SINCE);
-        request.addRequestLines(conditions(known).getBytes(StandardCharsets.ISO_8859_1));
+        request.request().removeClientHeader(Asked.IF_NONE_MATCH);
+        request.request().removeClientHeader(Asked.IF_MODIFIED_SINCE);
+        request.request().addLines(conditions(known).getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Also in a unit that is not known here: a backend that refuses it would refuse it for all. */
@@ -141,7 +127,7 @@ final class Fetch implements AnswerWatch {
         Flight own = flight;
         long length = length(arrived);
         if (own != null) {
-            own.fetching(mostNanos(context)); // for who needs all of it
+            own.fetching(context.route().maxResponseNanos()); // for who needs all of it
         }
         if (own != null && length >= 0) {
             store.differs(asked, arrived.vary(), own, context.head());
@@ -190,7 +176,7 @@ final class Fetch implements AnswerWatch {
         store.figures.revalidated.increment();
         long ttl = StoredAnswers.age(context, given);
         CacheStatus.confirmed(context, forwarded, ttl, other ? "other-answer" : "");
-        context.noteCache("revalidated");
+        context.log().cache("revalidated");
         StoredAnswers.give(context, asked, given);
         land();
     }
@@ -234,7 +220,7 @@ final class Fetch implements AnswerWatch {
         }
         store.figures.stale.increment();
         CacheStatus.rescued(context, forwarded, status, StoredAnswers.age(context, known));
-        context.noteCache("stale");
+        context.log().cache("stale");
         StoredAnswers.give(context, asked, known);
         land();
         return true;

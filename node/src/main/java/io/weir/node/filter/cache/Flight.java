@@ -125,7 +125,7 @@ final class Flight {
         synchronized (this) {
             if (!over && (forAll || arriving == null)) {
                 waiters.add(waiter);
-                exchange.later(LOOK, () -> look(waiter));
+                exchange.background().schedule(LOOK, () -> look(waiter));
                 return;
             }
         }

@@ -25,14 +25,14 @@ final class Invalidation implements AnswerWatch {
         RequestHead head = exchange.head();
         secure = exchange.isSecure();
         authority = Asked.authority(head, secure);
-        String query = head.hasQuery() ? exchange.forwardedQuery() : "";
+        String query = head.hasQuery() ? exchange.request().query() : "";
         target = head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query);
     }
 
     /** What the request may change, if its method is one that does. */
     static void watch(CacheStores stores, SameResource same, FilterContext exchange) {
         if (isUnsafe(exchange.head().method())) {
-            exchange.watchAnswer(new Invalidation(stores, same, exchange));
+            exchange.response().watch(new Invalidation(stores, same, exchange));
         }
     }
 

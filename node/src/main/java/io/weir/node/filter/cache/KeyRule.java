@@ -185,7 +185,7 @@ final class KeyRule {
     private void read(FilterContext exchange, RouteKey route, StringBuilder key) {
         key.append("\n~");
         for (FieldName name : route.headers()) {
-            String value = exchange.requestField(name);
+            String value = exchange.request().header(name);
             key.append('\n').append(value == null ? "" : "=" + value);
         }
         RequestHead head = exchange.head();
@@ -237,7 +237,8 @@ final class KeyRule {
         /** Whether the backend is told more of who calls than which consumer it is: a claim, or what a decider has said. */
         boolean tellMore(FilterContext exchange) {
             for (FieldName name : identity) {
-                if (!name.toString().startsWith(OF_CONSUMER) && exchange.requestField(name) != null) {
+                if (!name.toString().startsWith(OF_CONSUMER)
+                        && exchange.request().header(name) != null) {
                     return true;
                 }
             }

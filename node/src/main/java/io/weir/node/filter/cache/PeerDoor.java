@@ -3,7 +3,7 @@ package io.weir.node.filter.cache;
 import io.weir.node.decide.cache.Reuse;
 import io.weir.node.state.Filter;
 import io.weir.node.state.FilterContext;
-import io.weir.node.state.PeerPlan;
+import io.weir.node.state.PeerBook.CachePeer;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -40,7 +40,7 @@ public final class PeerDoor implements Filter {
             return say(exchange, PeerWords.ALIVE);
         }
         PeerAsk ask = text == null ? null : PeerAsk.parse(text);
-        if (ask == null || head.method() != Method.GET || exchange.bodyLength() != 0 || !isPeer(head)) {
+        if (ask == null || head.method() != Method.GET || exchange.body().length() != 0 || !isPeer(head)) {
             exchange.deny(NOT_A_PEER);
             return Outcome.ANSWERED;
         }
@@ -103,7 +103,7 @@ public final class PeerDoor implements Filter {
             exchange.deny(LEAVING);
             return Outcome.ANSWERED;
         }
-        PeerPlan peer = store.peering().peer(question.ask.from());
+        CachePeer peer = store.peering().peer(question.ask.from());
         if (peer == null) {
             store.land(own);
             return say(exchange, PeerWords.ALONE);
@@ -114,7 +114,7 @@ public final class PeerDoor implements Filter {
 
     /** What the other is about to fetch becomes this node's. */
     private static void pull(
-            FilterContext exchange, Question question, Flight own, @Nullable Stored stale, PeerPlan peer) {
+            FilterContext exchange, Question question, Flight own, @Nullable Stored stale, CachePeer peer) {
         CacheStore store = question.store;
         Asked asked = question.asked;
         RequestHead selecting = PeerWords.copy(exchange.head(), asked);
@@ -155,7 +155,7 @@ public final class PeerDoor implements Filter {
             return say(exchange, PeerWords.ALONE);
         }
         if (flight.isFetched()) {
-            exchange.tellProcessing();
+            exchange.response().sendProcessing();
         }
         flight.await(
                 exchange, question.asked.conditional(), () -> exchange.resume(goOn(exchange, question, flight, waits)));
@@ -194,18 +194,18 @@ public final class PeerDoor implements Filter {
     private static Outcome give(FilterContext exchange, CacheStore store, Arriving arriving) {
         store.figures.peerServed.increment();
         tell(exchange, PeerWords.LIVE, store.outlived(arriving.entry()), arriving.entry());
-        exchange.serve(arriving.forPeer());
+        exchange.response().serve(arriving.forPeer());
         return Outcome.ANSWERED;
     }
 
     private static void tell(FilterContext exchange, String word, String outlived, Stored stored) {
-        exchange.addResponseField("weir-peer", word + " " + outlived);
-        exchange.addResponseField("age", Long.toString(stored.age(System.nanoTime())));
+        exchange.response().addHeader("weir-peer", word + " " + outlived);
+        exchange.response().addHeader("age", Long.toString(stored.age(System.nanoTime())));
     }
 
     private static Outcome say(FilterContext exchange, String word) {
-        exchange.addResponseField("weir-peer", word);
-        exchange.answer(204, "", NOTHING);
+        exchange.response().addHeader("weir-peer", word);
+        exchange.response().send(204, "", NOTHING);
         return Outcome.ANSWERED;
     }
 }

@@ -4,7 +4,7 @@ import io.weir.node.decide.balance.Rendezvous;
 import io.weir.node.state.Filter.Outcome;
 import io.weir.node.state.FilterContext;
 import io.weir.node.state.PeerBook;
-import io.weir.node.state.PeerPlan;
+import io.weir.node.state.PeerBook.CachePeer;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,7 @@ final class PeerFetch implements Transfer.Told {
             if (member.equals(circle.self())) {
                 break;
             }
-            PeerPlan peer = store.peering().peer(member);
+            CachePeer peer = store.peering().peer(member);
             if (peer != null) {
                 flight.asks(member);
                 ask(peer);
@@ -98,7 +98,7 @@ final class PeerFetch implements Transfer.Told {
         return false;
     }
 
-    private void ask(PeerPlan peer) {
+    private void ask(CachePeer peer) {
         PeerAsk ask = store.ask(PeerAsk.Kind.ASK, circle.self(), flight.number(), asked);
         byte[] question = PeerWords.question(selecting, asked, ask, peer, Fetch.conditions(stale));
         new Transfer(store, exchange, peer, asked, selecting, flight, stale, true, this).begin(question);

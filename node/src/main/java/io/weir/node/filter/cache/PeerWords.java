@@ -1,7 +1,7 @@
 package io.weir.node.filter.cache;
 
 import io.weir.node.decide.cache.CacheControl;
-import io.weir.node.state.PeerPlan;
+import io.weir.node.state.PeerBook.CachePeer;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.ParsedRequest;
@@ -79,7 +79,7 @@ final class PeerWords {
     }
 
     /** @param conditions lines, maybe none */
-    static byte[] question(RequestHead head, Asked asked, PeerAsk ask, PeerPlan peer, String conditions) {
+    static byte[] question(RequestHead head, Asked asked, PeerAsk ask, CachePeer peer, String conditions) {
         StringBuilder lines = lines(head, asked, peer.token())
                 .append("weir-peer: ")
                 .append(peer.token())
@@ -92,7 +92,7 @@ final class PeerWords {
     }
 
     /** A question that any node answers at once. */
-    static byte[] alive(PeerPlan peer) {
+    static byte[] alive(CachePeer peer) {
         return bytes(new StringBuilder("GET / HTTP/1.1\r\nhost: weir\r\nweir-peer: ")
                 .append(peer.token())
                 .append("\r\nweir-peer-ask: " + ALIVE + "\r\n\r\n"));

@@ -1,7 +1,7 @@
 package io.weir.node.filter.cache;
 
 import io.weir.node.state.PeerBook;
-import io.weir.node.state.PeerPlan;
+import io.weir.node.state.PeerBook.CachePeer;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -43,7 +43,7 @@ final class Peering {
 
     /** Null: it cannot be asked now. */
     @Nullable
-    PeerPlan peer(String member) {
+    CachePeer peer(String member) {
         Long until = resting.get(member);
         if (until != null && clock.getAsLong() - until < 0) {
             return null;

@@ -29,7 +29,7 @@ final class StoredAnswers {
     /** Says how old it is; answers how long it is still fresh. */
     static long age(FilterContext exchange, Stored stored) {
         long age = stored.age(System.nanoTime());
-        exchange.addResponseField("Age", Long.toString(age));
+        exchange.response().addHeader("Age", Long.toString(age));
         return stored.lifetime() - age;
     }
 
@@ -43,7 +43,7 @@ final class StoredAnswers {
             return false;
         }
         said(exchange, stored, why);
-        exchange.noteCache(fresh ? "hit" : "stale");
+        exchange.log().cache(fresh ? "hit" : "stale");
         return true;
     }
 
@@ -56,15 +56,15 @@ final class StoredAnswers {
         if (answer.body() == StoredBody.NONE) {
             stored.body().release(); // all others are views of it, and hold it
         }
-        exchange.serve(answer);
+        exchange.response().serve(answer);
         return true;
     }
 
     /** The same with one that is still coming. */
     static void serve(FilterContext exchange, Arriving arriving, String why) {
         said(exchange, arriving.entry(), why);
-        exchange.noteCache("hit");
-        exchange.serve(arriving.forClient());
+        exchange.log().cache("hit");
+        exchange.response().serve(arriving.forClient());
     }
 
     private static void said(FilterContext exchange, Stored entry, String why) {
@@ -80,8 +80,8 @@ final class StoredAnswers {
     static void fromPeer(FilterContext exchange, Arriving arriving, String why, String word) {
         age(exchange, arriving.entry());
         CacheStatus.peer(exchange, why, arriving.entry().head().status(), word);
-        exchange.noteCache("peer");
-        exchange.serve(arriving.forClient());
+        exchange.log().cache("peer");
+        exchange.response().serve(arriving.forClient());
     }
 
     private static ServedAnswer answer(RequestHead head, Asked asked, Stored stored) {

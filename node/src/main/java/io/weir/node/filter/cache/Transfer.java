@@ -3,7 +3,7 @@ package io.weir.node.filter.cache;
 import io.weir.node.decide.cache.Freshness;
 import io.weir.node.state.FilterContext;
 import io.weir.node.state.PeerAnswer;
-import io.weir.node.state.PeerPlan;
+import io.weir.node.state.PeerBook.CachePeer;
 import io.weir.node.state.StoredBody;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
@@ -28,7 +28,7 @@ final class Transfer implements PeerAnswer {
     private final Told told;
     private final Filling filling;
     private final FilterContext exchange;
-    private final PeerPlan peer;
+    private final CachePeer peer;
     private long askedNanos;
     private boolean doubted;
     private int unknown;
@@ -66,7 +66,7 @@ final class Transfer implements PeerAnswer {
     Transfer(
             CacheStore store,
             FilterContext exchange,
-            PeerPlan peer,
+            CachePeer peer,
             Asked asked,
             RequestHead selecting,
             Flight flight,
@@ -88,7 +88,7 @@ final class Transfer implements PeerAnswer {
     /** Asks {@code question}. */
     void begin(byte[] question) {
         askedNanos = System.nanoTime();
-        exchange.askPeer(peer, question, Peering.PATIENCE, this);
+        exchange.background().askPeer(peer, question, Peering.PATIENCE, this);
     }
 
     @Override
@@ -187,7 +187,7 @@ final class Transfer implements PeerAnswer {
     public boolean onSilence() {
         if (!over && !doubted) {
             doubted = true;
-            exchange.askPeer(peer, PeerWords.alive(peer), ALIVE_PATIENCE, new Alive());
+            exchange.background().askPeer(peer, PeerWords.alive(peer), ALIVE_PATIENCE, new Alive());
         }
         return !over;
     }

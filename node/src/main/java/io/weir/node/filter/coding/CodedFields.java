@@ -26,7 +26,7 @@ public final class CodedFields {
 
     /** All that is said of the request, or null. */
     static @Nullable String of(FilterContext exchange) {
-        String first = exchange.requestField(CONTENT_ENCODING);
+        String first = exchange.request().header(CONTENT_ENCODING);
         String all = first == null ? null : exchange.head().joined(CONTENT_ENCODING, ",");
         return all == null ? first : all;
     }

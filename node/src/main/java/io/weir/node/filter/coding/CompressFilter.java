@@ -44,7 +44,7 @@ public final class CompressFilter implements Filter {
         Optional<ContentCoding> coding = accepted == null ? Optional.empty() : AcceptEncoding.choose(accepted, codings);
         boolean isHead = exchange.head().method() == Method.HEAD;
         strengthen(exchange);
-        exchange.translateAnswer(() -> new CompressedAnswer(this, coding, isHead, exchange));
+        exchange.response().translate(() -> new CompressedAnswer(this, coding, isHead, exchange));
         return Outcome.CONTINUE;
     }
 
@@ -56,10 +56,10 @@ public final class CompressFilter implements Filter {
         if (exchange.head().indexOf(IF_MATCH, 0) < 0) {
             return;
         }
-        String tags = exchange.requestField(IF_MATCH);
+        String tags = exchange.request().header(IF_MATCH);
         if (tags != null && tags.contains("W/\"")) {
             String all = exchange.head().joined(IF_MATCH, ", ");
-            exchange.setRequestField(IF_MATCH, strong(all == null ? tags : all));
+            exchange.request().setHeader(IF_MATCH, strong(all == null ? tags : all));
         }
     }
 

@@ -130,7 +130,7 @@ final class CompressedAnswer implements AnswerTranslation {
         if (known != null) {
             known.close();
             filter.ended();
-            coding.ifPresent(chosen -> exchange.noteCoding(chosen.token(), given, said));
+            coding.ifPresent(chosen -> exchange.log().compression(chosen.token(), given, said));
         }
     }
 }

@@ -34,19 +34,19 @@ public final class DecompressFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         String coded = CodedFields.of(exchange);
-        if (coded == null || exchange.bodyLength() == 0 || exchange.isWebSocket()) {
+        if (coded == null || exchange.body().length() == 0 || exchange.isWebSocket()) {
             return Outcome.CONTINUE;
         }
         Optional<List<ContentCoding>> applied = CodedFields.codings(coded, codings);
         if (applied.isEmpty()) {
             // RFC 9110 §15.5.16: what would be taken
-            exchange.addResponseField("Accept-Encoding", accepted.isEmpty() ? "identity" : accepted);
+            exchange.response().addHeader("Accept-Encoding", accepted.isEmpty() ? "identity" : accepted);
             return deny(exchange, UNKNOWN);
-        } else if (exchange.bodyLength() > policy.mostBytes()) {
+        } else if (exchange.body().length() > policy.mostBytes()) {
             return deny(exchange, DecodedRequest.TOO_LARGE);
         } else if (!applied.get().isEmpty()) {
-            OF_CODED_BYTES.forEach(exchange::dropRequestField);
-            exchange.translateBody(policy.mostBytes(), () -> new DecodedRequest(applied.get(), policy));
+            OF_CODED_BYTES.forEach(exchange.request()::removeClientHeader);
+            exchange.body().translate(policy.mostBytes(), () -> new DecodedRequest(applied.get(), policy));
         }
         return Outcome.CONTINUE;
     }

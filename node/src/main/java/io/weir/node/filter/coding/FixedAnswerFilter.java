@@ -55,12 +55,12 @@ public final class FixedAnswerFilter implements Filter {
         String accepted = exchange.head().joined(CompressFilter.ACCEPT_ENCODING, ",");
         Optional<ContentCoding> chosen = accepted == null ? Optional.empty() : AcceptEncoding.choose(accepted, codings);
         byte[] body = chosen.map(coded::get).orElse(plain);
-        exchange.addResponseField("Vary", "Accept-Encoding");
+        exchange.response().addHeader("Vary", "Accept-Encoding");
         if (chosen.isPresent()) {
-            exchange.addResponseField("Content-Encoding", chosen.get().token());
-            exchange.noteCoding(chosen.get().token(), plain.length, body.length);
+            exchange.response().addHeader("Content-Encoding", chosen.get().token());
+            exchange.log().compression(chosen.get().token(), plain.length, body.length);
         }
-        exchange.answer(answer.status(), answer.contentType(), body);
+        exchange.response().send(answer.status(), answer.contentType(), body);
         return Outcome.ANSWERED;
     }
 }

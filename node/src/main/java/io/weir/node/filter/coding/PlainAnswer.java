@@ -2,10 +2,7 @@ package io.weir.node.filter.coding;
 
 import io.weir.config.model.ContentCoding;
 import io.weir.node.state.AnswerTranslation;
-import io.weir.node.state.FilterContext;
 import io.weir.protocol.http.AnswerLines;
-import io.weir.protocol.http.FieldName;
-import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.Arrays;
 import java.util.List;
@@ -17,27 +14,15 @@ import org.jspecify.annotations.Nullable;
  * more than is allowed, cuts the answer: 502, where nothing of it has been told yet.
  */
 public final class PlainAnswer implements AnswerTranslation {
-    private static final FieldName ACCEPT_ENCODING = FieldName.of("accept-encoding");
 
     private final long mostBytes;
     private final boolean isHead;
     private @Nullable Decoding decoding;
 
-    private PlainAnswer(long mostBytes, boolean isHead) {
+    /** @param mostBytes of the decoded body */
+    public PlainAnswer(long mostBytes, boolean isHead) {
         this.mostBytes = mostBytes;
         this.isHead = isHead;
-    }
-
-    /**
-     * The backend is asked for an answer without a coding; one that comes in one nevertheless is decoded. To be said behind the
-     * {@code translateAnswer} of the translation that reads it; saying it twice does no harm.
-     *
-     * @param mostBytes of the decoded body
-     */
-    public static void ask(FilterContext exchange, long mostBytes) {
-        boolean isHead = exchange.head().method() == Method.HEAD;
-        exchange.setRequestField(ACCEPT_ENCODING, "identity");
-        exchange.translateAnswer(() -> new PlainAnswer(mostBytes, isHead));
     }
 
     @Override

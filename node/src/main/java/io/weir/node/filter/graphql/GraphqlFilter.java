@@ -71,7 +71,7 @@ public final class GraphqlFilter implements Filter {
         } catch (Refused e) {
             return deny(exchange, e.problem());
         }
-        Outcome collected = exchange.collectBody(policy.bodyBytes(), () -> go(exchange));
+        Outcome collected = exchange.body().collect(policy.bodyBytes(), () -> go(exchange));
         return collected == Outcome.CONTINUE ? examine(exchange) : collected;
     }
 
@@ -84,24 +84,25 @@ public final class GraphqlFilter implements Filter {
 
     private static void checkPost(FilterContext exchange, QueryMembers members) throws Refused {
         if (exchange.head().method() != Method.POST) {
-            exchange.addResponseField("Allow", "GET, POST");
+            exchange.response().addHeader("Allow", "GET, POST");
             throw new Refused(GraphqlRefusals.METHOD);
         }
         if (!members.isEmpty()) {
             throw Refused.request("A part of the request is in the URL, and another in the body");
         }
-        String coding = exchange.requestField(CODING);
-        String field = exchange.requestField(TYPE);
+        String coding = exchange.request().header(CODING);
+        String field = exchange.request().header(TYPE);
         MediaType type = field == null ? null : MediaType.parse(field);
         boolean plain = coding == null || coding.equalsIgnoreCase("identity");
         if (!plain || type == null || !type.essence().equals("application/json") || !type.isUtf8()) {
-            exchange.addResponseField(plain ? "Accept" : "Accept-Encoding", plain ? "application/json" : "identity");
+            exchange.response()
+                    .addHeader(plain ? "Accept" : "Accept-Encoding", plain ? "application/json" : "identity");
             throw new Refused(GraphqlRefusals.TYPE);
         }
     }
 
     private Outcome examine(FilterContext exchange) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         if (body == null) {
             throw new IllegalStateException("the body was collected");
         }
@@ -169,14 +170,14 @@ public final class GraphqlFilter implements Filter {
         boolean get = exchange.head().method() == Method.GET;
         for (Operation operation : found.operations()) {
             if (get && operation.kind() == Operation.Kind.MUTATION) {
-                exchange.addResponseField("Allow", "POST");
+                exchange.response().addHeader("Allow", "POST");
                 return deny(exchange, GraphqlRefusals.METHOD);
             }
         }
         if (found.replaces()) {
             KnownTexts.put(exchange, found.texts());
         }
-        exchange.noteOperation(OperationNames.of(found.operations()));
+        exchange.log().operation(OperationNames.of(found.operations()));
         return Outcome.CONTINUE;
     }
 

@@ -21,12 +21,16 @@ final class KnownTexts {
 
     /** @param texts null where a request brings its own */
     static void put(FilterContext exchange, List<@Nullable String> texts) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         String first = texts.get(0);
         if (exchange.head().method() == Method.GET && first != null) {
-            exchange.forwardAs("GET", exchange.forwardedPath(), query(exchange.forwardedQuery(), first));
+            exchange.request()
+                    .setTarget(
+                            "GET",
+                            exchange.request().path(),
+                            query(exchange.request().query(), first));
         } else if (body != null) {
-            exchange.replaceBody(body(body, texts));
+            exchange.body().replace(body(body, texts));
         }
     }
 

@@ -80,7 +80,7 @@ public final class TranscodeFilter implements Filter {
         if (found.value().method().isClientStreaming()) {
             return deny(exchange, GrpcRefusals.CLIENT_STREAM);
         }
-        return exchange.bodyLength() == 0 ? call(exchange, found, new byte[0]) : body(exchange, found);
+        return exchange.body().length() == 0 ? call(exchange, found, new byte[0]) : body(exchange, found);
     }
 
     /** As the backend would see it. */
@@ -103,7 +103,7 @@ public final class TranscodeFilter implements Filter {
         if (allowed.isEmpty()) {
             return deny(exchange, GrpcRefusals.NO_PATH);
         }
-        exchange.addResponseField("Allow", String.join(", ", allowed));
+        exchange.response().addHeader("Allow", String.join(", ", allowed));
         return deny(exchange, GrpcRefusals.NO_METHOD);
     }
 
@@ -114,15 +114,15 @@ public final class TranscodeFilter implements Filter {
             return deny(exchange, GrpcRefusals.NO_BODY_TAKEN);
         }
         if (CodedFields.isCoded(exchange)) {
-            exchange.addResponseField("Accept-Encoding", "identity");
+            exchange.response().addHeader("Accept-Encoding", "identity");
             return deny(exchange, GrpcRefusals.ENCODED);
         }
         MediaType type = MediaType.of(head);
         if (!binding.takesRaw() && (type == null || !type.isJson())) {
-            exchange.addResponseField("Accept", "application/json");
+            exchange.response().addHeader("Accept", "application/json");
             return deny(exchange, GrpcRefusals.WRONG_TYPE);
         }
-        Outcome collected = exchange.collectBody(transcoder.mostBytes(), () -> {
+        Outcome collected = exchange.body().collect(transcoder.mostBytes(), () -> {
             Outcome outcome = collected(exchange, found);
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -132,7 +132,7 @@ public final class TranscodeFilter implements Filter {
     }
 
     private Outcome collected(FilterContext exchange, Found<MethodBinding> found) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         if (body == null) {
             throw new IllegalStateException("the body was collected");
         }
@@ -169,18 +169,18 @@ public final class TranscodeFilter implements Filter {
             return deny(exchange, refused == null ? GrpcRefusals.BAD_MESSAGE : refused);
         }
         for (FieldName name : CLIENTS_OWN) {
-            exchange.dropRequestField(name);
+            exchange.request().removeClientHeader(name);
         }
-        exchange.addRequestLines(CALL_LINES);
-        Problem late = exchange.callInstead(binding.target());
+        exchange.request().addLines(CALL_LINES);
+        Problem late = exchange.request().callGrpc(binding.target());
         if (late != null) {
             return deny(exchange, late);
         }
-        exchange.replaceBody(frame);
+        exchange.body().replace(frame);
         JsonForm form =
                 MediaChoice.accepts(exchange.head(), JsonForm.EVENTS.contentType()) ? JsonForm.EVENTS : JsonForm.LINES;
         String requestId = exchange.requestId();
-        exchange.translateAnswer(() -> transcoder.answer(binding, form, requestId, workers));
+        exchange.response().translate(() -> transcoder.answer(binding, form, requestId, workers));
         return Outcome.CONTINUE;
     }
 

@@ -19,21 +19,21 @@ public final class WebBodyFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         WebType type = WebType.of(exchange.head());
-        if (type == null || !type.text() || exchange.bodyLength() == 0) {
+        if (type == null || !type.text() || exchange.body().length() == 0) {
             return Outcome.CONTINUE;
         }
-        Outcome collected = exchange.collectBody(mostBytes, () -> exchange.resume(decode(exchange)));
+        Outcome collected = exchange.body().collect(mostBytes, () -> exchange.resume(decode(exchange)));
         return collected == Outcome.CONTINUE ? decode(exchange) : collected;
     }
 
     private static Outcome decode(FilterContext exchange) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         byte[] decoded = body == null ? null : WebText.decode(body);
         if (decoded == null) {
             exchange.deny(GrpcRefusals.NOT_BASE64);
             return Outcome.ANSWERED;
         }
-        exchange.replaceBody(decoded);
+        exchange.body().replace(decoded);
         return Outcome.CONTINUE;
     }
 

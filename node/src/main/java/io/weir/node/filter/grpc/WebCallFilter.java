@@ -26,16 +26,16 @@ public final class WebCallFilter implements Filter {
             return Outcome.CONTINUE;
         }
         GrpcWebForm form = type.answer(head);
-        Problem problem = exchange.beginWebCall(form);
+        Problem problem = exchange.request().beginGrpcWeb(form);
         if (problem != null) {
             exchange.deny(problem);
             return Outcome.ANSWERED;
         }
         for (FieldName name : CLIENTS_OWN) {
-            exchange.dropRequestField(name);
+            exchange.request().removeClientHeader(name);
         }
-        exchange.addRequestLines(("Content-Type: " + type.grpc() + "\r\n").getBytes(StandardCharsets.US_ASCII));
-        exchange.translateAnswer(() -> new WebAnswer(form));
+        exchange.request().addLines(("Content-Type: " + type.grpc() + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        exchange.response().translate(() -> new WebAnswer(form));
         return Outcome.CONTINUE;
     }
 

@@ -70,7 +70,7 @@ public final class CorsFilter implements Filter {
         }
         tellOrigin(exchange);
         if (!rules.everybody()) {
-            exchange.addResponseLine(VARY, 0, VARY.length);
+            exchange.response().addLine(VARY, 0, VARY.length);
         }
         return Outcome.CONTINUE;
     }
@@ -78,7 +78,7 @@ public final class CorsFilter implements Filter {
     private void tellOrigin(FilterContext exchange) {
         RequestHead head = exchange.head();
         if (rules.everybody()) {
-            exchange.addResponseLine(ANY_ORIGIN, 0, ANY_ORIGIN.length);
+            exchange.response().addLine(ANY_ORIGIN, 0, ANY_ORIGIN.length);
         } else {
             int field = rules.allowedOrigin(head);
             int length = field < 0 ? 0 : head.valueEnd(field) - head.valueStart(field);
@@ -87,20 +87,20 @@ public final class CorsFilter implements Filter {
             }
             byte[] line = LINE.get();
             System.arraycopy(head.buffer(), head.valueStart(field), line, ORIGIN_LINE.length, length);
-            exchange.addResponseLine(line, 0, ORIGIN_LINE.length + length);
+            exchange.response().addLine(line, 0, ORIGIN_LINE.length + length);
         }
         if (policy.credentials()) {
-            exchange.addResponseLine(CREDENTIALS, 0, CREDENTIALS.length);
+            exchange.response().addLine(CREDENTIALS, 0, CREDENTIALS.length);
         }
         byte[] names = exposed;
         if (names != null) {
-            exchange.addResponseLine(names, 0, names.length);
+            exchange.response().addLine(names, 0, names.length);
         }
     }
 
     private Outcome answer(FilterContext exchange, Preflight announced) {
         RequestHead head = exchange.head();
-        exchange.addResponseField("Vary", VARY_PREFLIGHT);
+        exchange.response().addHeader("Vary", VARY_PREFLIGHT);
         CorsRules.Verdict verdict = rules.preflight(head, announced);
         if (verdict != CorsRules.Verdict.ALLOWED) {
             exchange.deny(REFUSED.withDetail(
@@ -113,27 +113,28 @@ public final class CorsFilter implements Filter {
         }
         tellOrigin(exchange);
         tellMethodsAndHeaders(exchange, announced);
-        exchange.answer(204, "", NOTHING);
+        exchange.response().send(204, "", NOTHING);
         return Outcome.ANSWERED;
     }
 
     private void tellMethodsAndHeaders(FilterContext exchange, Preflight announced) {
         boolean anyMethod = policy.methods().equals(BrowserPolicy.ANY);
         String methods = anyMethod ? announced.methodText() : String.join(", ", policy.methods());
-        exchange.addResponseField("Access-Control-Allow-Methods", methods);
+        exchange.response().addHeader("Access-Control-Allow-Methods", methods);
         boolean anyHeader = policy.headers().equals(BrowserPolicy.ANY);
         String headers = anyHeader ? announcedHeaders(announced) : String.join(", ", policy.headers());
         if (!headers.isEmpty()) {
-            exchange.addResponseField("Access-Control-Allow-Headers", headers);
+            exchange.response().addHeader("Access-Control-Allow-Headers", headers);
         }
         int network = announced.indexOf(PRIVATE_NETWORK, 0);
         if (policy.privateNetwork()
                 && network >= 0
                 && Octets.same(announced.buffer(), announced.valueStart(network), announced.valueEnd(network), TRUE)) {
-            exchange.addResponseField("Access-Control-Allow-Private-Network", "true");
+            exchange.response().addHeader("Access-Control-Allow-Private-Network", "true");
         }
-        exchange.addResponseField(
-                "Access-Control-Max-Age", Long.toString(policy.maxAge().toSeconds()));
+        exchange.response()
+                .addHeader(
+                        "Access-Control-Max-Age", Long.toString(policy.maxAge().toSeconds()));
     }
 
     /** By their names, since a {@code *} says nothing about {@code Authorization} (Fetch, CORS-non-wildcard request-header name). */

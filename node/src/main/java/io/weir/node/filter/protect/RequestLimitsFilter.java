@@ -36,7 +36,7 @@ public final class RequestLimitsFilter implements Filter {
             exchange.deny(URI);
             return Outcome.ANSWERED;
         }
-        long length = exchange.bodyLength();
+        long length = exchange.body().length();
         if (length == 0) {
             return Outcome.CONTINUE;
         }
@@ -45,7 +45,7 @@ public final class RequestLimitsFilter implements Filter {
                 exchange.deny(BODY);
                 return Outcome.ANSWERED;
             }
-            exchange.limitBody(policy.bodyBytes());
+            exchange.body().limit(policy.bodyBytes());
         }
         return type(exchange, head);
     }
@@ -74,10 +74,10 @@ public final class RequestLimitsFilter implements Filter {
     /** Says what would be taken: RFC 9110 §15.5.16, for PATCH RFC 5789 §2.2, for POST as Linked Data Platform has it. */
     private Outcome refuse(FilterContext exchange, Problem problem) {
         if (!accepted.isEmpty()) {
-            exchange.addResponseField("Accept", accepted);
+            exchange.response().addHeader("Accept", accepted);
             Method method = exchange.head().method();
             if (method == Method.POST || method == Method.PATCH) {
-                exchange.addResponseField(method == Method.POST ? "Accept-Post" : "Accept-Patch", accepted);
+                exchange.response().addHeader(method == Method.POST ? "Accept-Post" : "Accept-Patch", accepted);
             }
         }
         exchange.deny(problem);

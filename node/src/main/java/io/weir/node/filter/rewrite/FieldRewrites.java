@@ -40,7 +40,7 @@ final class FieldRewrites {
         List<FieldName> gone = new ArrayList<>(dropped.length + set.length + 2 * old.length);
         gone.addAll(List.of(dropped));
         for (int i = 0; i < old.length; i++) {
-            String value = gone.contains(old[i]) ? null : exchange.requestField(old[i]);
+            String value = gone.contains(old[i]) ? null : exchange.request().header(old[i]);
             if (value != null) {
                 gone.add(old[i]);
                 gone.add(renamed[i]);
@@ -61,9 +61,9 @@ final class FieldRewrites {
     /** What becomes of the fields of one request. */
     record Prepared(List<FieldName> gone, byte[] lines) {
         void apply(FilterContext exchange) {
-            gone.forEach(exchange::dropForwardedField);
+            gone.forEach(exchange.request()::removeHeader);
             if (lines.length > 0) {
-                exchange.addRequestLines(lines);
+                exchange.request().addLines(lines);
             }
         }
     }

@@ -55,7 +55,7 @@ public final class RewriteFilter implements Filter {
             }
             prepared.apply(exchange);
             if (bound != null) {
-                exchange.translateAnswer(bound::begin);
+                exchange.response().translate(bound::begin);
             }
             return Outcome.CONTINUE;
         } catch (UnfitValue e) {
@@ -65,23 +65,23 @@ public final class RewriteFilter implements Filter {
     }
 
     private void editTarget(FilterContext exchange) throws UnfitValue {
-        String as = exchange.forwardedMethod();
+        String as = exchange.request().method();
         if (!method.isEmpty() && exchange.head().method() != Method.HEAD) {
             as = method;
             if (WITH_BODY.contains(method)
-                    && exchange.bodyLength() == 0
-                    && exchange.requestField(CONTENT_LENGTH) == null) {
-                exchange.addRequestLines(NO_BODY);
+                    && exchange.body().length() == 0
+                    && exchange.request().header(CONTENT_LENGTH) == null) {
+                exchange.request().addLines(NO_BODY);
             }
         }
-        StringBuilder edited = query.edit(exchange.forwardedQuery());
+        StringBuilder edited = query.edit(exchange.request().query());
         parameters.fill(exchange, (name, value) -> QueryEdits.append(edited, name, value));
-        exchange.forwardAs(as, path(exchange), edited.toString());
+        exchange.request().setTarget(as, path(exchange), edited.toString());
     }
 
     private String path(FilterContext exchange) throws UnfitValue {
         if (path.isEmpty()) {
-            return exchange.forwardedPath();
+            return exchange.request().path();
         }
         String filled = path.get().path(exchange);
         if (!Escapes.isSound(filled)) {

@@ -82,7 +82,7 @@ interface Source {
 
     private static Source field(String name) {
         FieldName field = FieldName.of(name);
-        return exchange -> exchange.requestField(field);
+        return exchange -> exchange.request().header(field);
     }
 
     private static @Nullable String consumer(

@@ -38,10 +38,10 @@ final class RequestBodies {
         Conversion.Streaming how = conversion.streaming().orElse(null);
         if (how != null) {
             describe(exchange, conversion.contentType());
-            exchange.translateBody(mostBytes, () -> new StreamedRequest(how, mostBytes, workers));
+            exchange.body().translate(mostBytes, () -> new StreamedRequest(how, mostBytes, workers));
             return Outcome.CONTINUE;
         }
-        Outcome collected = exchange.collectBody(mostBytes, () -> {
+        Outcome collected = exchange.body().collect(mostBytes, () -> {
             Outcome outcome = collected(exchange, conversion, refusal);
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -51,7 +51,7 @@ final class RequestBodies {
     }
 
     private Outcome collected(FilterContext exchange, Conversion conversion, Refusal refusal) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         if (body == null) {
             throw new IllegalStateException("the body was collected");
         }
@@ -88,14 +88,14 @@ final class RequestBodies {
 
     private static Outcome replace(FilterContext exchange, Conversion.Converted result) {
         describe(exchange, result.contentType());
-        exchange.replaceBody(result.body());
+        exchange.body().replace(result.body());
         return Outcome.CONTINUE;
     }
 
     private static void describe(FilterContext exchange, String contentType) {
-        exchange.setRequestField(CONTENT_TYPE, contentType);
+        exchange.request().setHeader(CONTENT_TYPE, contentType);
         for (FieldName field : OF_THE_BYTES) {
-            exchange.dropRequestField(field);
+            exchange.request().removeClientHeader(field);
         }
     }
 

@@ -5,7 +5,6 @@ import io.weir.config.model.Transform;
 import io.weir.config.model.Transform.Soap;
 import io.weir.config.model.Transform.SoapSide;
 import io.weir.config.model.Transform.SoapVersion;
-import io.weir.node.filter.coding.PlainAnswer;
 import io.weir.node.filter.transform.format.BodyFault;
 import io.weir.node.filter.work.BoundedWork;
 import io.weir.node.state.Filter;
@@ -46,16 +45,16 @@ final class SoapFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         if (exchange.head().method() != Method.POST) {
-            exchange.addResponseField("Allow", "POST");
+            exchange.response().addHeader("Allow", "POST");
             return refuse(exchange, POST_ALONE);
         }
-        String said = exchange.requestField(CONTENT_TYPE);
+        String said = exchange.request().header(CONTENT_TYPE);
         MediaType type = said == null ? null : MediaType.parse(said);
-        boolean empty = exchange.bodyLength() == 0;
+        boolean empty = exchange.body().length() == 0;
         if (!(empty && !clientsSpeakIt) && (type == null || !takes(type))) {
             return refuse(exchange, TransformRefusals.WRONG_TYPE);
         }
-        String coding = exchange.requestField(FieldName.of("content-encoding"));
+        String coding = exchange.request().header(FieldName.of("content-encoding"));
         if (coding != null && !coding.equalsIgnoreCase("identity")) {
             return refuse(exchange, TransformRefusals.ENCODED);
         }
@@ -77,20 +76,20 @@ final class SoapFilter implements Filter {
 
     private void prepare(FilterContext exchange) {
         if (clientsSpeakIt) {
-            exchange.dropRequestField(ACTION);
-            exchange.setRequestField(ACCEPT, Transform.JSON);
+            exchange.request().removeClientHeader(ACTION);
+            exchange.request().setHeader(ACCEPT, Transform.JSON);
         } else if (soap.version() == SoapVersion.V1_1) {
-            exchange.setRequestField(ACTION, '"' + soap.action() + '"');
-            exchange.setRequestField(ACCEPT, "text/xml");
+            exchange.request().setHeader(ACTION, '"' + soap.action() + '"');
+            exchange.request().setHeader(ACCEPT, "text/xml");
         } else {
-            exchange.dropRequestField(ACTION);
-            exchange.setRequestField(ACCEPT, "application/soap+xml");
+            exchange.request().removeClientHeader(ACTION);
+            exchange.request().setHeader(ACCEPT, "application/soap+xml");
         }
         List<BodyEdit> changes = TransformFilter.answerEdits(edits, exchange);
         String id = exchange.requestId();
         AnswerPlan plan = new Plan(changes, id);
-        exchange.translateAnswer(() -> new AnswerConversion(plan, false, mostBytes, workers, id));
-        PlainAnswer.ask(exchange, Long.MAX_VALUE);
+        exchange.response().translate(() -> new AnswerConversion(plan, false, mostBytes, workers, id));
+        exchange.response().decode(Long.MAX_VALUE);
     }
 
     /** Clients of SOAP get faults, as far as it is this filter that refuses. */
@@ -101,7 +100,7 @@ final class SoapFilter implements Filter {
         }
         try {
             Conversion.Converted fault = conversions.fault(problem);
-            exchange.answer(fault.status(), fault.contentType(), fault.body());
+            exchange.response().send(fault.status(), fault.contentType(), fault.body());
         } catch (BodyFault e) {
             exchange.deny(problem);
         }

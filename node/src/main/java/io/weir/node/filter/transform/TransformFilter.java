@@ -2,7 +2,6 @@ package io.weir.node.filter.transform;
 
 import io.weir.config.model.BodyFormat;
 import io.weir.config.model.Transform;
-import io.weir.node.filter.coding.PlainAnswer;
 import io.weir.node.filter.transform.format.CborCodec;
 import io.weir.node.filter.transform.format.Codec;
 import io.weir.node.filter.transform.format.CsvCodec;
@@ -68,10 +67,10 @@ public final class TransformFilter implements Filter {
         }
         Problem refused = answer(exchange);
         if (refused != null) {
-            exchange.addResponseField("Vary", "Accept");
+            exchange.response().addHeader("Vary", "Accept");
             return deny(exchange, refused);
         }
-        return exchange.bodyLength() == 0 ? Outcome.CONTINUE : body(exchange);
+        return exchange.body().length() == 0 ? Outcome.CONTINUE : body(exchange);
     }
 
     /** Null: the answer can be what the client wants. */
@@ -89,48 +88,48 @@ public final class TransformFilter implements Filter {
         }
         if (plan.converts()) {
             for (FieldName range : RANGES) {
-                exchange.dropRequestField(range);
+                exchange.request().removeClientHeader(range);
             }
         }
         boolean head = exchange.head().method() == Method.HEAD;
         String id = exchange.requestId();
-        exchange.translateAnswer(() -> new AnswerConversion(plan, head, mostBytes, workers, id));
-        PlainAnswer.ask(exchange, Long.MAX_VALUE); // what is converted is bounded, what passes need not be
+        exchange.response().translate(() -> new AnswerConversion(plan, head, mostBytes, workers, id));
+        exchange.response().decode(Long.MAX_VALUE); // what is converted is bounded, what passes need not be
         return null;
     }
 
     private @Nullable AnswerPlan plan(FilterContext exchange, Transform.Response offer, List<BodyEdit> changes) {
-        String accept = exchange.requestField(ACCEPT);
+        String accept = exchange.request().header(ACCEPT);
         int chosen = AcceptField.choose(accept == null ? "" : accept, offer.offer());
         if (chosen < 0) {
             return null;
         }
-        exchange.setRequestField(ACCEPT, offer.from());
+        exchange.request().setHeader(ACCEPT, offer.from());
         return new NegotiatedAnswer(formats, offer.offer().get(chosen), offer.from(), changes);
     }
 
     private Outcome body(FilterContext exchange) {
         List<BodyEdit> changes = requestEdits(edits, exchange);
-        String said = exchange.requestField(CONTENT_TYPE);
+        String said = exchange.request().header(CONTENT_TYPE);
         MediaType type = said == null ? null : MediaType.parse(said);
         BodyFormat own = type == null ? null : BodyFormat.of(type.essence()).orElse(null);
         Transform.Request taken = request;
         if (taken != null && (own == null || !takes(taken, own))) {
-            exchange.addResponseField("Accept", accepted(taken));
+            exchange.response().addHeader("Accept", accepted(taken));
             return deny(exchange, TransformRefusals.WRONG_TYPE);
         }
         if (type == null || own == null) {
             if (changes.isEmpty() || type != null && BodyFormat.isFile(type.essence())) {
                 return Outcome.CONTINUE;
             }
-            exchange.addResponseField("Accept", "application/json");
+            exchange.response().addHeader("Accept", "application/json");
             return deny(exchange, TransformRefusals.WRONG_TYPE.withDetail("It cannot be edited"));
         }
         BodyFormat wanted = taken == null ? own : BodyFormat.of(taken.to()).orElse(own);
         if (own == wanted && changes.isEmpty()) {
             return Outcome.CONTINUE;
         }
-        String coding = exchange.requestField(CONTENT_ENCODING);
+        String coding = exchange.request().header(CONTENT_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("identity")) {
             return deny(exchange, TransformRefusals.ENCODED);
         }

@@ -33,7 +33,7 @@ final class BodyChecks {
 
     /** What a filter answers that wants its exchange's body checked. */
     Filter.Outcome check(FilterContext exchange, BodyCheck check) {
-        Filter.Outcome collected = exchange.collectBody(mostBytes, () -> {
+        Filter.Outcome collected = exchange.body().collect(mostBytes, () -> {
             Filter.Outcome outcome = checkCollected(exchange, check);
             if (outcome != Filter.Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -43,7 +43,7 @@ final class BodyChecks {
     }
 
     private Filter.Outcome checkCollected(FilterContext exchange, BodyCheck check) {
-        byte[] body = exchange.body();
+        byte[] body = exchange.body().bytes();
         if (body == null) {
             throw new IllegalStateException("the body was collected");
         }

@@ -26,17 +26,17 @@ final class JsonFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
-        if (exchange.bodyLength() == 0) {
+        if (exchange.body().length() == 0) {
             boolean needed = required && (head.method().bit() & USUAL_WITH_BODY) != 0;
             return needed ? deny(exchange, Refusals.NO_BODY) : Outcome.CONTINUE;
         }
         if (CodedFields.isCoded(exchange)) {
-            exchange.addResponseField("Accept-Encoding", "identity");
+            exchange.response().addHeader("Accept-Encoding", "identity");
             return deny(exchange, Refusals.ENCODED);
         }
         MediaType type = MediaType.of(head);
         if (type == null || !type.isJson()) {
-            exchange.addResponseField("Accept", "application/json");
+            exchange.response().addHeader("Accept", "application/json");
             return deny(exchange, Refusals.WRONG_TYPE);
         }
         return checks.check(exchange, check);

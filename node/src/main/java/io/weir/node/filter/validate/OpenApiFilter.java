@@ -37,7 +37,7 @@ final class OpenApiFilter implements Filter {
         }
         ContractReader.Operation operation = match.operation(head.method());
         if (operation == null) {
-            exchange.addResponseField("Allow", match.allow());
+            exchange.response().addHeader("Allow", match.allow());
             return deny(exchange, Refusals.NO_METHOD);
         }
         List<Fault> faults = parameters(operation, new RequestValues(head, match));
@@ -61,20 +61,20 @@ final class OpenApiFilter implements Filter {
 
     private Outcome body(FilterContext exchange, BodyContent content) {
         RequestHead head = exchange.head();
-        if (exchange.bodyLength() == 0) {
+        if (exchange.body().length() == 0) {
             return content.required() ? deny(exchange, Refusals.NO_BODY) : Outcome.CONTINUE;
         }
         if (content.kinds().isEmpty()) {
             return deny(exchange, Refusals.NO_BODY_TAKEN);
         }
         if (CodedFields.isCoded(exchange)) {
-            exchange.addResponseField("Accept-Encoding", "identity");
+            exchange.response().addHeader("Accept-Encoding", "identity");
             return deny(exchange, Refusals.ENCODED);
         }
         MediaType type = MediaType.of(head);
         BodyContent.Kind kind = type == null ? null : content.kind(type);
         if (kind == null || kind.check() != null && type != null && !type.isUtf8()) {
-            exchange.addResponseField("Accept", content.accepted());
+            exchange.response().addHeader("Accept", content.accepted());
             return deny(exchange, Refusals.WRONG_TYPE);
         }
         BodyCheck check = kind.check();

@@ -5,33 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.config.model.CachePolicy;
-import io.weir.config.model.Upstream;
-import io.weir.config.model.UpstreamTimeouts;
-import io.weir.node.dataplane.accept.Door;
+import io.weir.config.model.Rewrite;
 import io.weir.node.state.AnswerWatch;
-import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.EndpointStatuses;
 import io.weir.node.state.Filter;
 import io.weir.node.state.FilterContext;
 import io.weir.node.state.Identity;
 import io.weir.node.state.LiveAnswer;
 import io.weir.node.state.PeerAnswer;
 import io.weir.node.state.PeerBook;
-import io.weir.node.state.PeerPlan;
 import io.weir.node.state.Purge;
-import io.weir.node.state.RouteMatch;
-import io.weir.node.state.RoutePlan;
 import io.weir.node.state.ServedAnswer;
-import io.weir.node.state.Snapshot;
-import io.weir.node.state.UpstreamPlan;
-import io.weir.node.state.WeightedTargets;
+import io.weir.node.testkit.StubContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -55,7 +45,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * nodes die and come back with nothing, purges reach one node after the other. A seed makes a schedule; the one of a failure is told.
  */
 final class PeerSimulationTest {
-    private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("x", 1);
     private static final CachePolicy POLICY = new CachePolicy(
             "cache",
             1 << 20,
@@ -71,42 +60,24 @@ final class PeerSimulationTest {
             true,
             Optional.empty());
 
-    private static final RoutePlan ROUTE = route();
+    private static final SimRoute ROUTE = new SimRoute(
+            "sim",
+            null,
+            null,
+            List.of(),
+            Optional.empty(),
+            Duration.ofSeconds(16).toNanos());
 
-    /** Only how long its backends may take is looked at: 16 s. */
-    private static RoutePlan route() {
-        RoutePlan door = Door.route(exchange -> Filter.Outcome.CONTINUE);
-        Upstream peers = PeerPlan.of("x", NOWHERE, "", new EndpointStatuses(), null)
-                .upstream()
-                .model();
-        Upstream model = new Upstream(
-                "x",
-                peers.protocol(),
-                peers.endpoints(),
-                peers.balance(),
-                peers.sticky(),
-                peers.health(),
-                UpstreamTimeouts.DEFAULT,
-                peers.retry(),
-                peers.limits(),
-                peers.tls(),
-                peers.proxyProtocol());
-        UpstreamPlan upstream = new UpstreamPlan(0, "x", model, new EndpointPlan[0]);
-        return new RoutePlan(
-                door.id(),
-                door.name(),
-                door.filters(),
-                door.action(),
-                new WeightedTargets(new UpstreamPlan[] {upstream}, new int[] {1}),
-                door.rewrite(),
-                door.request(),
-                door.response(),
-                door.missing(),
-                door.responseLines(),
-                door.parameterNames(),
-                null,
-                null);
-    }
+    private record SimRoute(
+            String name,
+            @Nullable String api,
+            @Nullable String version,
+            List<String> parameterNames,
+            Optional<Rewrite> rewrite,
+            long maxResponseNanos)
+            implements FilterContext.RouteInfo {}
+
+    private record SimPeer(String member, String token) implements PeerBook.CachePeer {}
 
     /** What is to be done, in any order; time passes when nothing is. */
     private static final class Schedule {
@@ -203,7 +174,6 @@ final class PeerSimulationTest {
         private final CacheFilter filter = new CacheFilter(
                 POLICY, caches, new RouteKey(ROUTE.name(), List.of(), List.of(), false), SameResource.NONE);
         private final PeerDoor door = new PeerDoor(caches);
-        private final EndpointStatuses statuses = new EndpointStatuses();
         private int floor;
         private int open;
         private boolean dead;
@@ -219,8 +189,8 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public @Nullable PeerPlan peer(String member) {
-            return PeerPlan.of(member, NOWHERE, "token", statuses, null);
+        public @Nullable CachePeer peer(String member) {
+            return new SimPeer(member, "token");
         }
 
         @Override
@@ -230,7 +200,7 @@ final class PeerSimulationTest {
     }
 
     /** An exchange of a client, or of another node. */
-    private final class Sim implements FilterContext {
+    private final class Sim implements StubContext {
         private final Node node;
         private final byte[] request;
         private final RequestHead head;
@@ -286,7 +256,7 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void askPeer(PeerPlan peer, byte[] request, Duration patience, PeerAnswer answer) {
+        public void askPeer(PeerBook.CachePeer peer, byte[] request, Duration patience, PeerAnswer answer) {
             Node other = nodes.get(peer.member());
             Call call = new Call(node, other, answer);
             calls.add(call);
@@ -297,7 +267,7 @@ final class PeerSimulationTest {
             Sim there = new Sim(other, request, done -> done.sendTo(node, answer));
             there.sign = () -> there.send(node, answer, answer::onSign);
             schedule.add(() -> there.start(other.door));
-            watch(call);
+            PeerSimulationTest.this.watch(call);
         }
 
         @Override
@@ -307,7 +277,7 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void later(Duration delay, Runnable then) {
+        public void schedule(Duration delay, Runnable then) {
             schedule.after(
                     delay,
                     () -> node.loop.execute(() -> {
@@ -318,11 +288,11 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void tellProcessing() {
+        public void sendProcessing() {
             sign.run();
         }
 
-        private byte[] bytes() {
+        private byte[] responseHead() {
             LiveAnswer arriving = live;
             ServedAnswer whole = served;
             byte[] own = arriving != null
@@ -333,7 +303,7 @@ final class PeerSimulationTest {
         }
 
         private void sendTo(Node asker, PeerAnswer answer) {
-            byte[] lines = bytes();
+            byte[] lines = responseHead();
             send(asker, answer, () -> {
                 ParsedResponse parsed = new ParsedResponse();
                 assertTrue(parsed.parse(lines, lines.length) > 0);
@@ -394,18 +364,8 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public RouteMatch match() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public RoutePlan route() {
+        public RouteInfo route() {
             return ROUTE;
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return Snapshot.EMPTY;
         }
 
         @Override
@@ -422,26 +382,26 @@ final class PeerSimulationTest {
         public void identify(Identity identity) {}
 
         @Override
-        public void dropRequestField(FieldName name) {}
+        public void removeClientHeader(FieldName name) {}
 
         @Override
-        public void dropQueryParameter(String name) {}
+        public void removeQueryParameter(String name) {}
 
         @Override
-        public void addRequestLines(byte[] lines) {}
+        public void addLines(byte[] lines) {}
 
         @Override
-        public void addResponseField(String name, String value) {
+        public void addHeader(String name, String value) {
             fields.append(name).append(": ").append(value).append("\r\n");
         }
 
         @Override
-        public long bodyLength() {
+        public long length() {
             return 0;
         }
 
         @Override
-        public boolean watchAnswer(AnswerWatch newWatch) {
+        public boolean watch(AnswerWatch newWatch) {
             watch = newWatch;
             return true;
         }
@@ -457,10 +417,10 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void noteCache(String outcome) {}
+        public void cache(String outcome) {}
 
         @Override
-        public void answer(int status, String contentType, byte[] body) {
+        public void send(int status, String contentType, byte[] body) {
             empty = true;
         }
 

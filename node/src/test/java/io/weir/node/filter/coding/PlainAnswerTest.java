@@ -63,9 +63,9 @@ final class PlainAnswerTest {
         backend = TestBackend.answering(request -> answer.get());
         gateway = TestGateway.filtering(
                 exchange -> {
-                    exchange.translateAnswer(Length::new);
-                    PlainAnswer.ask(exchange, MAX);
-                    PlainAnswer.ask(exchange, MAX);
+                    exchange.response().translate(Length::new);
+                    exchange.response().decode(MAX);
+                    exchange.response().decode(MAX);
                     return Filter.Outcome.CONTINUE;
                 },
                 Documents.to(backend).toString());

@@ -1,0 +1,29 @@
+package io.weir.node.dataplane.exchange;
+
+/** The phases of an exchange ({@code docs/architecture.md}), and the changes between them. */
+enum Phase {
+    READ_HEAD,
+    DECIDE,
+    AWAIT,
+    CONNECT,
+    FORWARD,
+    RESPOND,
+    /** A WebSocket: bytes in both directions. */
+    TUNNEL,
+    /** The response is sent; the rest of the request body is discarded. */
+    DRAIN,
+    DONE;
+
+    boolean mayFollow(Phase before) {
+        return switch (this) {
+            case READ_HEAD -> before == DONE;
+            case DECIDE -> before == READ_HEAD || before == DECIDE || before == AWAIT;
+            case AWAIT -> before == DECIDE;
+            case CONNECT -> before == DECIDE || before == CONNECT || before == FORWARD;
+            case FORWARD -> before == CONNECT;
+            case RESPOND, DRAIN -> before == DECIDE || before == AWAIT || before == CONNECT || before == FORWARD;
+            case TUNNEL -> before == FORWARD;
+            case DONE -> true;
+        };
+    }
+}

@@ -1,0 +1,227 @@
+package io.weir.node.dataplane.exchange;
+
+import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.state.RequestIdHeader;
+import io.weir.node.state.UpstreamRequest;
+import io.weir.protocol.grpc.GrpcWebForm;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.Problem;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The changes that filters make to a request head; {@link RequestWriter} applies them. Reused; only on its event loop. */
+final class RequestChanges implements UpstreamRequest {
+    /** A header that replaces all others of its name. */
+    record OwnField(FieldName name, String value) {}
+
+    final List<FieldName> droppedFields = new ArrayList<>(4);
+    final List<byte[]> requestLines = new ArrayList<>(2);
+    final List<String> droppedParameters = new ArrayList<>(0);
+    final List<String> droppedCookies = new ArrayList<>(0);
+    final List<OwnField> ownFields = new ArrayList<>(0);
+    /** Headers that were removed must not return as trailers. */
+    final List<FieldName> refusedTrailers = new ArrayList<>(4);
+    /** Path and query in place of the client's, with {@link #ownMethod}. */
+    @Nullable
+    String ownTarget;
+
+    String ownMethod = "";
+    /** The headers of {@link ClientFields} that the gateway leaves out, as bits. */
+    int withheld;
+
+    private final Exchange exchange;
+    private boolean withoutTrailers;
+
+    RequestChanges(Exchange exchange) {
+        this.exchange = exchange;
+    }
+
+    void clear() {
+        droppedFields.clear();
+        requestLines.clear();
+        droppedParameters.clear();
+        droppedCookies.clear();
+        ownFields.clear();
+        refusedTrailers.clear();
+        ownTarget = null;
+        ownMethod = "";
+        withheld = 0;
+        withoutTrailers = false;
+    }
+
+    /** Takes over the changes of a request that this one repeats as a GET. */
+    void copy(RequestChanges first) {
+        ownTarget = first.ownTarget;
+        ownMethod = "GET";
+        withheld = first.withheld;
+        droppedFields.addAll(first.droppedFields);
+        requestLines.addAll(first.requestLines);
+        ownFields.addAll(first.ownFields);
+        droppedParameters.addAll(first.droppedParameters);
+        droppedCookies.addAll(first.droppedCookies);
+    }
+
+    /** No trailers will be forwarded, so none has to be rejected. */
+    void dropTrailers() {
+        withoutTrailers = true;
+        refusedTrailers.clear();
+    }
+
+    @Override
+    public String path() {
+        String own = ownTarget;
+        if (own != null) {
+            int question = own.indexOf('?');
+            return question < 0 ? own : own.substring(0, question);
+        }
+        HeadBytes scratch = exchange.loop.headBytes().clear();
+        RequestWriter.path(scratch, exchange.request, exchange.sheet());
+        return text(scratch, 0);
+    }
+
+    @Override
+    public String query() {
+        String own = ownTarget;
+        if (own != null) {
+            int question = own.indexOf('?');
+            return question < 0 ? "" : own.substring(question + 1);
+        }
+        HeadBytes scratch = exchange.loop.headBytes().clear();
+        RequestWriter.query(scratch, exchange.request, droppedParameters);
+        return text(scratch, Math.min(1, scratch.length()));
+    }
+
+    private static String text(HeadBytes from, int start) {
+        return new String(from.bytes(), start, from.length() - start, StandardCharsets.ISO_8859_1);
+    }
+
+    /** The client's, where the gateway passes it on; several with a comma between, cookies with a semicolon. */
+    private @Nullable String clientHeader(FieldName name) {
+        ParsedRequest request = exchange.request;
+        FieldTable fields = request.fields();
+        boolean cookies = CookieLines.COOKIE.equals(name);
+        String found = null;
+        for (int field = request.indexOf(name, 0); field >= 0; field = request.indexOf(name, field + 1)) {
+            if (!fields.isNamedByConnection(field)
+                    && !RequestWriter.isUnbelieved(
+                            fields.known(field), exchange.client().peer().trusted())
+                    && !RequestWriter.isDropped(request.buffer(), fields, field, droppedFields)) {
+                String value = cookies
+                        ? CookieLines.kept(exchange, field)
+                        : request.text(request.valueStart(field), request.valueEnd(field));
+                if (!cookies || !value.isEmpty()) {
+                    found = found == null ? value : found + (cookies ? "; " : ", ") + value;
+                }
+            }
+        }
+        return found;
+    }
+
+    private static Method parseMethod(String text) {
+        for (Method method : Method.values()) {
+            if (method != Method.OTHER && method.name().equals(text)) {
+                return method;
+            }
+        }
+        return Method.OTHER;
+    }
+
+    @Override
+    public String method() {
+        return ownTarget == null ? exchange.request.methodText() : ownMethod;
+    }
+
+    @Override
+    public void setTarget(String method, String path, String query) {
+        ownMethod = method;
+        ownTarget = query.isEmpty() ? path : path + '?' + query;
+    }
+
+    @Override
+    public @Nullable String header(FieldName name) {
+        for (OwnField field : ownFields) {
+            if (field.name().equals(name)) {
+                return field.value();
+            }
+        }
+        String added = AddedLines.find(requestLines, name);
+        return added == null ? clientHeader(name) : added;
+    }
+
+    @Override
+    public void setHeader(FieldName name, String value) {
+        removeHeader(name);
+        ownFields.add(new OwnField(name, value));
+    }
+
+    @Override
+    public void addLines(byte[] lines) {
+        requestLines.add(lines);
+    }
+
+    @Override
+    public void removeHeader(FieldName name) {
+        removeClientHeader(name);
+        AddedLines.drop(requestLines, name);
+        withheld |= ClientFields.bit(name);
+    }
+
+    @Override
+    public void removeClientHeader(FieldName name) {
+        droppedFields.add(name);
+        if (!withoutTrailers) {
+            refusedTrailers.add(name);
+        }
+        ownFields.removeIf(field -> field.name().equals(name));
+    }
+
+    @Override
+    public void removeQueryParameter(String name) {
+        droppedParameters.add(name);
+    }
+
+    @Override
+    public void removeCookie(String name) {
+        droppedCookies.add(name);
+    }
+
+    @Override
+    public @Nullable Problem callGrpc(String target) {
+        ownMethod = "POST";
+        ownTarget = target;
+        return exchange.call.hide(exchange.request, exchange.record.startNanos);
+    }
+
+    @Override
+    public @Nullable Problem beginGrpcWeb(GrpcWebForm form) {
+        return exchange.call.beginWeb(exchange.request, exchange.record.startNanos, form);
+    }
+
+    /** What the route's edits remove or replace, they do of what filters have said, too. */
+    void settleFields() {
+        FieldName[] edited = exchange.sheet().requestRemoved();
+        for (int i = 0; i < edited.length; i++) {
+            FieldName name = edited[i];
+            AddedLines.drop(requestLines, name);
+            if (!ownFields.isEmpty()) {
+                ownFields.removeIf(field -> field.name().equals(name));
+            }
+        }
+    }
+
+    /** By which it is decided whether the endpoint may be asked once more: of a transcoded call the client's. */
+    Method retriedMethod() {
+        return ownTarget == null || exchange.call.needsTrailers() ? exchange.request.method() : parseMethod(ownMethod);
+    }
+
+    @Override
+    public void setRequestIdHeader(RequestIdHeader header, boolean trust) {
+        exchange.requestId.take(exchange.request, exchange.loop, header, trust);
+        removeClientHeader(header.name());
+    }
+}

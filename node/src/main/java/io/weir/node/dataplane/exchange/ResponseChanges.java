@@ -1,0 +1,144 @@
+package io.weir.node.dataplane.exchange;
+
+import io.weir.node.filter.coding.PlainAnswer;
+import io.weir.node.state.AnswerTranslation;
+import io.weir.node.state.AnswerWatch;
+import io.weir.node.state.ClientResponse;
+import io.weir.node.state.LiveAnswer;
+import io.weir.node.state.ServedAnswer;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The changes that filters make to a response, or the response that they send. Reused; only on its event loop. */
+final class ResponseChanges implements ClientResponse {
+    private static final FieldName ACCEPT_ENCODING = FieldName.of("accept-encoding");
+
+    record OwnAnswer(int status, String contentType, byte[] body) {}
+
+    /** The first one is nearest to the client. */
+    final List<Supplier<AnswerTranslation>> translations = new ArrayList<>(0);
+
+    @Nullable
+    OwnAnswer ownAnswer;
+
+    @Nullable
+    WatchedAnswer watched;
+
+    @Nullable
+    ServedAnswer served;
+
+    @Nullable
+    LiveAnswer live;
+
+    @Nullable
+    String sessionCookie;
+
+    private final Exchange exchange;
+    private byte[] extra = new byte[256];
+    private int extraLength;
+
+    ResponseChanges(Exchange exchange) {
+        this.exchange = exchange;
+    }
+
+    void clear() {
+        translations.clear();
+        ownAnswer = null;
+        watched = null;
+        dropServed();
+        live = null;
+        sessionCookie = null;
+        extraLength = 0;
+    }
+
+    @Override
+    public void addHeader(String name, String value) {
+        byte[] line = (name + ": " + value).getBytes(StandardCharsets.ISO_8859_1);
+        addLine(line, 0, line.length);
+    }
+
+    @Override
+    public void addLine(byte[] buffer, int start, int end) {
+        int length = end - start + 2;
+        if (extra.length - extraLength < length) {
+            extra = Arrays.copyOf(extra, Math.max(extra.length * 2, extraLength + length));
+        }
+        System.arraycopy(buffer, start, extra, extraLength, end - start);
+        extraLength += length;
+        extra[extraLength - 2] = '\r';
+        extra[extraLength - 1] = '\n';
+    }
+
+    byte[] extraLines() {
+        return extra;
+    }
+
+    int extraLength() {
+        return extraLength;
+    }
+
+    @Override
+    public void send(int newStatus, String contentType, byte[] body) {
+        ownAnswer = new OwnAnswer(newStatus, contentType, body);
+    }
+
+    @Override
+    public void serve(ServedAnswer answer) {
+        dropServed();
+        served = answer;
+    }
+
+    @Override
+    public void serve(LiveAnswer answer) {
+        live = answer;
+    }
+
+    private void dropServed() {
+        ServedAnswer known = served;
+        served = null;
+        if (known != null) {
+            known.body().release();
+        }
+    }
+
+    @Override
+    public void translate(Supplier<AnswerTranslation> translation) {
+        translations.add(translation);
+    }
+
+    @Override
+    public boolean watch(AnswerWatch watch) {
+        if (exchange.phase() == Phase.DONE) {
+            return false;
+        }
+        watched = new WatchedAnswer(watch);
+        return true;
+    }
+
+    @Override
+    public void sendProcessing() {
+        if ((exchange.phase() == Phase.DECIDE || exchange.phase() == Phase.AWAIT) && !exchange.request.http10()) {
+            exchange.client().sendInterim(AnswerWriter.PROCESSING);
+        }
+    }
+
+    /** Ends the watch, if there is one. */
+    void endWatch() {
+        if (watched != null) {
+            watched.over();
+        }
+    }
+
+    @Override
+    public void decode(long maxBytes) {
+        boolean isHead = exchange.request.method() == Method.HEAD;
+        exchange.changes.setHeader(ACCEPT_ENCODING, "identity");
+        translate(() -> new PlainAnswer(maxBytes, isHead));
+    }
+}

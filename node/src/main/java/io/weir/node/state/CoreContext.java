@@ -1,0 +1,31 @@
+package io.weir.node.state;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The context with the parts that only the node's own filters and the balancer use. */
+public interface CoreContext extends FilterContext {
+    /** Every context that the data plane passes to a filter is one. */
+    static CoreContext of(FilterContext exchange) {
+        return (CoreContext) exchange;
+    }
+
+    /** The upstream of the request. The first call draws it from the route's targets. */
+    UpstreamPlan upstream();
+
+    /** The endpoint that the balancer would pick now; null if none is available. */
+    @Nullable
+    EndpointPlan propose(UpstreamPlan upstream);
+
+    /** Binds the request to the endpoint of its session, as long as that is available. */
+    void stickTo(String endpointId);
+
+    @Nullable
+    String stuckTo();
+
+    /** Sets the sticky cookie of the response. A retry replaces it. */
+    void setSessionCookie(String headerValue);
+
+    /** Sets the timeouts of a WebSocket; a lifetime of zero is unlimited. */
+    void limitTunnel(Duration idle, Duration lifetime);
+}
