@@ -11,6 +11,8 @@
   <modules>
     <module>protocols</module>
     <module>cluster-config</module>
+    <module>policy-api</module>
+    <module>policies</module>
     <module>node</module>
   </modules>
 

@@ -11,6 +11,5 @@
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>dev.cel</groupId><artifactId>cel</artifactId></dependency>
-    <dependency><groupId>com.dashjoin</groupId><artifactId>jsonata</artifactId></dependency>
   </dependencies>
 </project>

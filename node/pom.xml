@@ -8,6 +8,14 @@
   <dependencies>
     <dependency><groupId>io.weir</groupId><artifactId>weir-protocols</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.weir</groupId><artifactId>weir-cluster-config</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-api</artifactId><version>${project.version}</version></dependency>
+    <!-- In the distribution and in tests; the sources of the node cannot import them. -->
+    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-cache</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-graphql</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-grpc</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-request-id</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-transform</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.weir</groupId><artifactId>weir-policy-validate</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_${scala.binary}</artifactId></dependency>
@@ -37,26 +45,13 @@
     <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
     <dependency><groupId>org.shredzone.acme4j</groupId><artifactId>acme4j-client</artifactId></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
-    <dependency>
-      <groupId>com.graphql-java</groupId>
-      <artifactId>graphql-java</artifactId>
-      <exclusions>
-        <exclusion><groupId>com.graphql-java</groupId><artifactId>java-dataloader</artifactId></exclusion>
-        <exclusion><groupId>org.reactivestreams</groupId><artifactId>reactive-streams</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId></dependency>
     <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-x86_64</artifactId></dependency>
     <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-aarch64</artifactId></dependency>
     <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-osx-aarch64</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.woodstox</groupId><artifactId>woodstox-core</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
@@ -68,7 +63,6 @@
 
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_${scala.binary}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.msgpack</groupId><artifactId>msgpack-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
@@ -111,4 +105,16 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- A build that compiles no tests has no test jars. -->
+      <id>test-helpers</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-policy-api</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-policy-grpc</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.weir</groupId><artifactId>weir-policy-validate</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

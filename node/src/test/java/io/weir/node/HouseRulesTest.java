@@ -115,7 +115,7 @@ final class HouseRulesTest {
     @ArchTest
     static final ArchRule nettysValuesStayOnTheWayOfARequest = noClasses()
             .that()
-            .resideInAnyPackage(DECIDE, STATE, CONTROL, ADMIN)
+            .resideInAnyPackage("io.weir..decide..", "io.weir.policy.api..", STATE, CONTROL, ADMIN)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
@@ -144,7 +144,7 @@ final class HouseRulesTest {
     @ArchTest
     static final ArchRule decisionsArePure = noClasses()
             .that()
-            .resideInAPackage(DECIDE)
+            .resideInAPackage("io.weir..decide..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -2,15 +2,23 @@ package io.weir.config.model;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A named rule that routes and apis refer to. Not sealed: each kind is registered in {@link io.weir.config.parse.PolicyKind},
- * and in {@code FilterStage} of the node; what is not is rejected there.
- */
+/** A named rule that routes and APIs refer to. Each kind is registered as a {@link io.weir.config.parse.PolicyKind}. */
 public interface Policy {
     String name();
+
+    /** The variables in its templates. They are checked against the route, and a cache keys responses by them. */
+    default List<Variable> variables() {
+        return List.of();
+    }
+
+    /** Headers that it removes from every response of its routes. */
+    default List<String> removedResponseHeaders() {
+        return List.of();
+    }
 
     /**
      * A token bucket for each key, exact over the cluster ({@code docs/limits.md}).

@@ -72,4 +72,9 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
                 request.path.stream(), Stream.concat(request.query.templates(), request.headers.templates()));
         return Stream.concat(requests, response.stream().flatMap(edits -> edits.headers.templates()));
     }
+
+    @Override
+    public List<Variable> variables() {
+        return templates().flatMap(Template::variables).distinct().toList();
+    }
 }

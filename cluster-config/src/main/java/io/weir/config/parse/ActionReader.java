@@ -30,7 +30,7 @@ final class ActionReader {
                 .count();
         if (count != 1) {
             String message = count == 0 ? "says nothing about what to do" : "says several things to do";
-            fields.reading().mistakes().add(fields.place(), message, "exactly one of to, redirect, respond");
+            fields.mistakes().add(fields.place(), message, "exactly one of to, redirect, respond");
         }
         return forward.or(() -> redirect).or(() -> respond).orElse(new Action.Forward(List.of()));
     }
@@ -128,10 +128,10 @@ final class ActionReader {
         boolean maps = fields.value("map-location", Terms::truth, Terms.TRUTH).orElse(true);
         fields.later("regex", "path").end();
         if (fields.has("strip-prefix") == fields.has("prefix")) {
-            fields.reading().mistakes().add(fields.place(), "needs one of strip-prefix and prefix", "exactly one");
+            fields.mistakes().add(fields.place(), "needs one of strip-prefix and prefix", "exactly one");
         }
         if (fields.has("prefix") != fields.has("replacement")) {
-            fields.reading().mistakes().add(fields.place(), "prefix and replacement belong together", "both");
+            fields.mistakes().add(fields.place(), "prefix and replacement belong together", "both");
         }
         return new Rewrite(strip.or(() -> prefix).orElse("/"), replacement.orElse(""), maps);
     }

@@ -32,7 +32,7 @@ final class AdaptationReader {
     private AdaptationReader() {}
 
     static Adaptation read(Fields fields) {
-        Mistakes mistakes = fields.reading().mistakes();
+        Mistakes mistakes = fields.mistakes();
         int before = mistakes.count();
         String from = fields.required("from", Terms::name, "the name of another version of this api", "");
         int most = (int) Numbers.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
@@ -49,7 +49,7 @@ final class AdaptationReader {
                         ? List.of()
                         : fields.items("examples", EXAMPLES, (item, at) -> example(fields.reading(), item, at, places)),
                 file
-                        ? fields.value("examples", ValidateReader::reference, "file:PATH, or a list of examples")
+                        ? fields.value("examples", Terms::fileReference, "file:PATH, or a list of examples")
                         : Optional.empty());
         if (places.size() > MAX_EXAMPLES) {
             fields.mistake("examples", "has " + places.size() + " examples", "at most " + MAX_EXAMPLES);
@@ -105,10 +105,7 @@ final class AdaptationReader {
             fields.missing(field, "a JSON value");
         }
         Tree tree = fields.tree(field);
-        return tree == null
-                ? "{}"
-                : JsonValues.text(
-                        tree, fields.place(field).path(), fields.reading().mistakes());
+        return tree == null ? "{}" : JsonValues.text(tree, fields.place(field).path(), fields.mistakes());
     }
 
     private static void prove(Adaptation adaptation, Fields fields, List<Fields> places) {

@@ -86,9 +86,7 @@ final class AdaptationRuleReader {
                 .filter(fields::has)
                 .count();
         if (words > 1 || words == 0 && (fields.isEmpty() || fields.has("when"))) {
-            fields.reading()
-                    .mistakes()
-                    .add(fields.place(), words == 0 ? "says nothing" : "has more than one word", WORDS);
+            fields.mistakes().add(fields.place(), words == 0 ? "says nothing" : "has more than one word", WORDS);
         }
         return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
     }
@@ -228,7 +226,7 @@ final class AdaptationRuleReader {
             if (key.isPresent() && value.isPresent()) {
                 statuses.put(key.get(), value.get());
             } else {
-                fields.reading().mistakes().add(place, "is no status to be changed", STATUS);
+                fields.mistakes().add(place, "is no status to be changed", STATUS);
             }
         });
         if (side == Side.REQUEST) {
@@ -288,7 +286,7 @@ final class AdaptationRuleReader {
     }
 
     private String json(Tree tree, Path path) {
-        return JsonValues.text(tree, path, fields.reading().mistakes());
+        return JsonValues.text(tree, path, fields.mistakes());
     }
 
     private static Optional<Form> form(String text) {

@@ -15,7 +15,7 @@ final class AddressPolicyReader {
         List<String> deny = fields.words("deny", NETWORKS, AddressPolicyReader::networks);
         fields.end();
         if (!fields.has("allow") && !fields.has("deny")) {
-            fields.reading().mistakes().add(fields.place(), "has neither allow nor deny", "at least one of them");
+            fields.mistakes().add(fields.place(), "has neither allow nor deny", "at least one of them");
         }
         for (String field : List.of("allow", "deny")) {
             if (fields.tree(field) instanceof Tree.Sequence list && list.items().isEmpty()) {

@@ -31,10 +31,8 @@ final class ApiReader {
                 .map(ApiReader::versioning)
                 .orElse(new Api.Versioning(Api.By.PATH, ""));
         Map<String, Place> adapted = new HashMap<>();
-        List<Api.Version> versions = AdaptedVersions.resolve(
-                versions(fields, path, versioning, adapted),
-                adapted,
-                fields.reading().mistakes());
+        List<Api.Version> versions =
+                AdaptedVersions.resolve(versions(fields, path, versioning, adapted), adapted, fields.mistakes());
         Api api = new Api(name, hosts, path, policies, versioning, versions);
         fields.later("listeners", "methods", "openapi", "timeouts", "retry", "cache", "cors")
                 .end();

@@ -27,7 +27,7 @@ final class AuthenticateReader {
                 fields.value("forward-credentials", Terms::truth, Terms.TRUTH).orElse(false);
         Requirement requirement = branch(fields, 1).orElseGet(Requirement::anyOf);
         if (fields.has("any-of") == fields.has("all-of")) {
-            fields.reading().mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
+            fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
         Optional<Guessing> guessing = GuessingReader.read(fields);
@@ -38,7 +38,7 @@ final class AuthenticateReader {
 
     private static Map<String, IdentityTemplate> forward(Fields fields) {
         Map<String, IdentityTemplate> templates = new LinkedHashMap<>();
-        Mistakes mistakes = fields.reading().mistakes();
+        Mistakes mistakes = fields.mistakes();
         fields.pairs("forward", "a mapping such as { X-User: \"{claim.email}\" }", (name, text, place) -> {
             Optional<IdentityTemplate> template = Terms.fieldValue(text).flatMap(IdentityTemplate::parse);
             if (EditedHead.told(name).isEmpty()) {
@@ -78,11 +78,11 @@ final class AuthenticateReader {
             return CredentialReader.read(fields).map(Requirement.One::new);
         }
         if (depth == MAX_DEPTH) {
-            fields.reading().mistakes().add(fields.place(), "is nested too deeply", "at most " + MAX_DEPTH + " levels");
+            fields.mistakes().add(fields.place(), "is nested too deeply", "at most " + MAX_DEPTH + " levels");
             return Optional.empty();
         }
         if (fields.has("any-of") && fields.has("all-of")) {
-            fields.reading().mistakes().add(fields.place(), "has both", BRANCHES);
+            fields.mistakes().add(fields.place(), "has both", BRANCHES);
         }
         Optional<Requirement> branch = branch(fields, depth + 1);
         fields.end();
@@ -98,8 +98,7 @@ final class AuthenticateReader {
                         || any.items().stream().anyMatch(AuthenticateReader::hidesAnonymous)
                 : hidesAnonymous(requirement);
         if (misplaced) {
-            fields.reading()
-                    .mistakes()
+            fields.mistakes()
                     .add(
                             fields.place(),
                             "has anonymous in a place where it cannot be",

@@ -40,7 +40,7 @@ final class AuthorizeReader {
 
     private static AccessRule rule(Fields fields, int depth) {
         if (depth > MAX_DEPTH) {
-            fields.reading().mistakes().add(fields.place(), "is nested too deeply", "at most " + MAX_DEPTH + " levels");
+            fields.mistakes().add(fields.place(), "is nested too deeply", "at most " + MAX_DEPTH + " levels");
             return NOBODY;
         }
         long kinds = KINDS.stream().filter(fields::has).count();
@@ -54,7 +54,7 @@ final class AuthorizeReader {
         }
         fields.end();
         if (kinds != 1) {
-            fields.reading().mistakes().add(fields.place(), "is not exactly one condition", EXPECTED);
+            fields.mistakes().add(fields.place(), "is not exactly one condition", EXPECTED);
         }
         return rule.orElse(NOBODY);
     }
@@ -129,7 +129,7 @@ final class AuthorizeReader {
                 fields.value("issuer", AuthorizeReader::text, TEXT));
         fields.end();
         if (rule.san().or(rule::subject).or(rule::issuer).isEmpty()) {
-            fields.reading().mistakes().add(fields.place(), "has no pattern", "san, subject or issuer");
+            fields.mistakes().add(fields.place(), "has no pattern", "san, subject or issuer");
         }
         return rule;
     }

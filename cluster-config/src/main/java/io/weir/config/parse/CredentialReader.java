@@ -56,7 +56,7 @@ final class CredentialReader {
         fields.end();
         if (count > 1 || fields.isEmpty()) {
             String kinds = "one of " + String.join(", ", KINDS.keySet()) + ", any-of, all-of";
-            fields.reading().mistakes().add(fields.place(), "is not exactly one credential", kinds);
+            fields.mistakes().add(fields.place(), "is not exactly one credential", kinds);
         }
         return found;
     }
@@ -74,7 +74,7 @@ final class CredentialReader {
     private static Optional<Credential> basic(Fields fields) {
         String realm = fields.value("realm", CredentialReader::realm, "printable ASCII text without \" and \\")
                 .orElse(Credential.Basic.REALM);
-        Optional<String> users = fields.value("users", ValidateReader::reference, "file:PATH of a file of htpasswd -B");
+        Optional<String> users = fields.value("users", Terms::fileReference, "file:PATH of a file of htpasswd -B");
         fields.end();
         return Optional.of(new Credential.Basic(realm, users));
     }
@@ -111,7 +111,7 @@ final class CredentialReader {
                     .filter(fields::has)
                     .count();
             if (asked != 1) {
-                fields.reading().mistakes().add(fields.place(), "needs one of header, query and cookie", "exactly one");
+                fields.mistakes().add(fields.place(), "needs one of header, query and cookie", "exactly one");
             }
             if (scheme.isPresent() && !fields.has("header")) {
                 fields.mistake("scheme", "has no meaning here", "a header");

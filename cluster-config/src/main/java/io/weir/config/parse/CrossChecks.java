@@ -3,27 +3,24 @@ package io.weir.config.parse;
 import io.weir.config.model.Action;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
-import io.weir.config.model.GrpcPolicy;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
 import io.weir.config.model.ListenerTls;
 import io.weir.config.model.Policy;
-import io.weir.config.model.RequestIdPolicy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Sticky;
-import io.weir.config.model.Transform;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.UpstreamProtocol;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** What only shows when several resources are seen together. Each check is near linear in the document's size. */
 final class CrossChecks {
@@ -187,15 +184,8 @@ final class CrossChecks {
                 }
             }
             checkRules(kind, policy, taker, byName);
-            if (policy instanceof RewritePolicy rewrite) {
-                rewrites(taker, byName).check(rewrite);
-            }
-            if (policy instanceof Transform transform) {
-                rewrites(taker, byName).variables(transform);
-            }
-            if (policy instanceof RequestIdPolicy id) {
-                checkRequestId(id, taker, byName);
-            }
+            checkTemplates(policy, taker, byName);
+            kind.check(policy, new CheckedRoute(taker, byName, mistakes));
             if (policy instanceof Policy.Authorize authorize) {
                 checkCertificate(authorize, taker);
             }
@@ -205,11 +195,43 @@ final class CrossChecks {
         }
     }
 
-    private void checkRequestId(RequestIdPolicy id, Taker taker, Map<String, Policy> byName) {
-        Stream<Policy> ofRoute = taker.policies.stream().map(byName::get).filter(Objects::nonNull);
-        if (RequestIdReader.clashes(id, ofRoute, taker.edits, byName.values())) {
-            String message = "\"" + id.name() + "\" writes " + id.header() + ", which something else writes or removes";
-            mistakes.add(taker.policiesAt, message, "a header of its own");
+    private void checkTemplates(Policy policy, Taker taker, Map<String, Policy> byName) {
+        if (policy instanceof RewritePolicy rewrite) {
+            rewrites(taker, byName).check(rewrite);
+        } else if (!policy.variables().isEmpty()) {
+            rewrites(taker, byName).variables(policy);
+        }
+    }
+
+    private static List<Policy> named(List<String> names, Map<String, Policy> byName) {
+        return names.stream().map(byName::get).filter(Objects::nonNull).toList();
+    }
+
+    private record CheckedRoute(Taker taker, Map<String, Policy> byName, Mistakes mistakes)
+            implements PolicyKind.RouteCheck {
+        @Override
+        public List<Policy> policies() {
+            return named(taker.policies, byName);
+        }
+
+        @Override
+        public List<Policy> backendPolicies() {
+            return named(taker.behind, byName);
+        }
+
+        @Override
+        public Collection<Policy> allPolicies() {
+            return byName.values();
+        }
+
+        @Override
+        public List<FieldEdits> headerEdits() {
+            return taker.edits;
+        }
+
+        @Override
+        public void mistake(String message, String expected) {
+            mistakes.add(taker.policiesAt, message, expected);
         }
     }
 
@@ -220,7 +242,7 @@ final class CrossChecks {
             mistakes.add(taker.policiesAt, message, "an authenticate policy as well");
         }
         if (kind.has(PolicyKind.Rule.NOT_WITH_GRPC)
-                && taker.policies.stream().anyMatch(name -> byName.get(name) instanceof GrpcPolicy)) {
+                && taker.policies.stream().anyMatch(name -> PolicyKind.callsGrpc(byName.get(name)))) {
             String message = owner + " cannot " + kind.word() + " gRPC calls";
             mistakes.add(taker.policiesAt, message, "a route without grpc-web and transcode");
         }
@@ -231,20 +253,11 @@ final class CrossChecks {
 
     /** What another version rewrites has to be known of this one's clients, too. */
     private void checkBehind(Taker taker, Map<String, Policy> byName) {
-        for (String name : taker.behind) {
-            if (byName.get(name) instanceof RewritePolicy rewrite) {
-                rewrites(taker, byName).check(rewrite);
-            } else if (byName.get(name) instanceof Transform transform) {
-                rewrites(taker, byName).variables(transform);
-            }
-        }
+        named(taker.behind, byName).forEach(policy -> checkTemplates(policy, taker, byName));
     }
 
     private RewriteChecks rewrites(Taker taker, Map<String, Policy> byName) {
-        List<Policy> policies = taker.policies.stream()
-                .map(byName::get)
-                .filter(Objects::nonNull)
-                .toList();
+        List<Policy> policies = named(taker.policies, byName);
         boolean isOpen = PathPattern.of(taker.path).filter(PathPattern::isOpen).isPresent();
         return new RewriteChecks(
                 mistakes, policies, taker.parameters(), isOpen, taker.path.isEmpty(), taker.policiesAt);
@@ -279,7 +292,7 @@ final class CrossChecks {
     /** gRPC needs trailers, which HTTP/1.1 has no reliable place for. */
     private void checkCalls(Upstream upstream, String owner, Taker taker, Map<String, Policy> policies) {
         for (String name : taker.policies) {
-            if (policies.get(name) instanceof GrpcPolicy && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
+            if (PolicyKind.callsGrpc(policies.get(name)) && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
                 String message = "\"" + name + "\" calls gRPC, but " + owner + " speaks HTTP/1.1";
                 mistakes.add(taker.policiesAt, message, "protocol: h2 of the upstream");
             }

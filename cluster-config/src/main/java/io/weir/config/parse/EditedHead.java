@@ -11,7 +11,7 @@ import java.util.Set;
  * Whose fields are edited, and what of them the gateway has the say about: a field that is written by it may be replaced where that
  * makes sense, and is never there twice.
  */
-enum EditedHead {
+public enum EditedHead {
     /** What endpoints receive. */
     REQUEST,
     /** What clients receive. */
@@ -23,7 +23,7 @@ enum EditedHead {
     private static final Set<String> OF_THE_CLIENT = Set.of("x-forwarded-for", "x-forwarded-proto", "x-forwarded-host");
 
     /** What policies may tell backends beside the gateway. */
-    static Optional<String> told(String text) {
+    public static Optional<String> told(String text) {
         return Terms.field(text).filter(name -> REQUEST.refusal(How.ADD, name.toLowerCase(Locale.ROOT))
                 .isEmpty());
     }
@@ -83,7 +83,7 @@ enum EditedHead {
 
     /** The names under {@code remove}. */
     List<String> removed(Fields fields) {
-        Mistakes mistakes = fields.reading().mistakes();
+        Mistakes mistakes = fields.mistakes();
         List<String> names = new ArrayList<>();
         fields.items("remove", NAME, (item, at) -> {
             Place place = new Place(item.at(), at);

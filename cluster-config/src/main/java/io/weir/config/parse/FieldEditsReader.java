@@ -18,9 +18,7 @@ final class FieldEditsReader {
                 name, read(fields, "request", EditedHead.REQUEST), read(fields, "response", EditedHead.ANSWER));
         fields.end();
         if (headers.request().isEmpty() && headers.response().isEmpty()) {
-            fields.reading()
-                    .mistakes()
-                    .add(fields.place(), "edits nothing", "request or response with set, add, remove");
+            fields.mistakes().add(fields.place(), "edits nothing", "request or response with set, add, remove");
         }
         return headers;
     }
@@ -40,7 +38,7 @@ final class FieldEditsReader {
     }
 
     private static Map<String, String> values(Fields fields, String field, EditedHead head, How how) {
-        Mistakes mistakes = fields.reading().mistakes();
+        Mistakes mistakes = fields.mistakes();
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> spelled = new LinkedHashMap<>();
         fields.pairs(field, "a mapping of field names to values", (name, value, place) -> {

@@ -1,5 +1,6 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.JsonSource;
 import io.weir.config.parse.Tree.Entry;
 import io.weir.config.parse.Tree.Mapping;
 import io.weir.config.parse.Tree.Scalar;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the fields of one mapping. Every getter notes its field as known; {@link #end} reports all others. A mistake is
  * noted and a stand-in returned, so that reading goes on and finds the next one.
  */
-final class Fields {
+public final class Fields {
     private static final Set<String> SECRETS = Set.of("password", "sha256", "secret", "client-secret");
 
     private final Reading reading;
@@ -56,7 +57,7 @@ final class Fields {
     }
 
     /** The field {@code now} may also be written with its earlier name. */
-    Fields renamed(String earlier, String now) {
+    public Fields renamed(String earlier, String now) {
         reading.observer().renamed(path, earlier, now);
         Entry entry = mapping.entries().get(earlier);
         if (entry != null) {
@@ -80,33 +81,33 @@ final class Fields {
         return path.field(earlierNames.getOrDefault(field, field));
     }
 
-    Place place() {
+    public Place place() {
         return new Place(mapping.at(), path);
     }
 
     /** Of the field's value, or of the mapping if there is none. */
-    Place place(String field) {
+    public Place place(String field) {
         Entry entry = entry(field);
         return new Place(entry == null ? mapping.at() : entry.value().at(), at(field));
     }
 
-    boolean has(String field) {
+    public boolean has(String field) {
         reading.observer().asked(path, field);
         return entry(field) != null;
     }
 
     /** A mapping without any field, not something that is none. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return !broken && mapping.entries().isEmpty();
     }
 
-    void mistake(String field, String message, String expected) {
+    public void mistake(String field, String message, String expected) {
         reading.mistakes().add(place(field), message, expected);
     }
 
     /** The field's value, or null if it is not there (or empty, which is a mistake). */
     @Nullable
-    Tree tree(String field) {
+    public Tree tree(String field) {
         known.add(field);
         Entry entry = entry(field);
         if (entry == null) {
@@ -121,14 +122,14 @@ final class Fields {
 
     /** The field's value whatever it is, nothing ({@code null}) too; null if there is no such field. */
     @Nullable
-    Tree json(String field) {
+    public Tree json(String field) {
         known.add(field);
         Entry entry = entry(field);
         return entry == null ? null : entry.value();
     }
 
     /** One word, read by {@code parse} (empty: not what was expected). */
-    <T> Optional<T> value(String field, Function<String, Optional<T>> parse, String expected) {
+    public <T> Optional<T> value(String field, Function<String, Optional<T>> parse, String expected) {
         Tree tree = tree(field);
         if (tree == null) {
             return Optional.empty();
@@ -149,14 +150,14 @@ final class Fields {
     }
 
     /** As {@link #value}, but it must be there. */
-    <T> T required(String field, Function<String, Optional<T>> parse, String expected, T standIn) {
+    public <T> T required(String field, Function<String, Optional<T>> parse, String expected, T standIn) {
         if (!has(field)) {
             missing(field, expected);
         }
         return value(field, parse, expected).orElse(standIn);
     }
 
-    void missing(String field, String expected) {
+    public void missing(String field, String expected) {
         known.add(field);
         if (!broken) {
             reading.mistakes().add(new Place(mapping.at(), at(field)), "is missing", expected);
@@ -164,12 +165,12 @@ final class Fields {
     }
 
     /** The mapping under {@code field}. */
-    Optional<Fields> child(String field, String expected) {
+    public Optional<Fields> child(String field, String expected) {
         return Optional.ofNullable(tree(field)).map(tree -> of(reading, tree, at(field), expected));
     }
 
     /** The items under {@code field}, which must be a list; none if it is not there. */
-    <T> List<T> items(String field, String expected, BiFunction<Tree, Path, T> read) {
+    public <T> List<T> items(String field, String expected, BiFunction<Tree, Path, T> read) {
         Tree tree = tree(field);
         if (tree == null) {
             return List.of();
@@ -186,12 +187,12 @@ final class Fields {
     }
 
     /** Whether {@code field} is a list without anything in it, which where at least one is needed is a slip. */
-    boolean isEmptyList(String field) {
+    public boolean isEmptyList(String field) {
         return tree(field) instanceof Sequence list && list.items().isEmpty();
     }
 
     /** A list of single words, each read by {@code parse}; what cannot be read is left out. */
-    <T> List<T> words(String field, String expected, Function<String, Optional<T>> parse) {
+    public <T> List<T> words(String field, String expected, Function<String, Optional<T>> parse) {
         List<T> words = new ArrayList<>();
         items(field, expected, (item, at) -> {
             Optional<T> word =
@@ -206,14 +207,14 @@ final class Fields {
     }
 
     /** One word, or a list of them. */
-    <T> List<T> oneOrMore(String field, String expected, Function<String, Optional<T>> parse) {
+    public <T> List<T> oneOrMore(String field, String expected, Function<String, Optional<T>> parse) {
         return tree(field) instanceof Sequence
                 ? words(field, expected, parse)
                 : value(field, parse, expected).map(List::of).orElse(List.of());
     }
 
     /** Entries of the mapping under {@code field} whose values are words, in order. */
-    void pairs(String field, String expected, PairReader read) {
+    public void pairs(String field, String expected, PairReader read) {
         Tree tree = tree(field);
         if (tree == null) {
             return;
@@ -233,13 +234,13 @@ final class Fields {
     }
 
     /** Fields that a later Weir will have: refused with that reason. */
-    Fields later(String... names) {
+    public Fields later(String... names) {
         later.addAll(List.of(names));
         return this;
     }
 
     /** Reports every field that nobody asked for. */
-    void end() {
+    public void end() {
         reading.observer().read(path, known);
         mapping.entries().forEach((name, entry) -> {
             if (known.contains(name)) {
@@ -256,7 +257,26 @@ final class Fields {
     }
 
     /** Takes a key and its value. */
-    interface PairReader {
+    public interface PairReader {
         void pair(String key, String value, Place keyPlace);
+    }
+
+    /** Reads a mapping that is written here, or {@code file:PATH}. */
+    public JsonSource jsonSource(String field, Tree tree) {
+        if (tree instanceof Mapping) {
+            return new JsonSource.Inline(JsonValues.text(tree, place(field).path(), mistakes()));
+        }
+        return value(field, Terms::fileReference, "file:PATH, or a mapping")
+                .<JsonSource>map(JsonSource.InFile::new)
+                .orElse(new JsonSource.Inline("{}"));
+    }
+
+    public Mistakes mistakes() {
+        return reading.mistakes();
+    }
+
+    /** The mapping at an item of a list. */
+    public Fields item(Tree tree, Path at, String expected) {
+        return of(reading, tree, at, expected);
     }
 }

@@ -42,7 +42,7 @@ final class HealthReader {
         boolean tcp = fields.value("tcp", Terms::truth, Terms.TRUTH).orElse(false);
         Optional<String> service = GrpcProbeReader.read(fields);
         if ((tcp ? 1 : 0) + (fields.has("path") ? 1 : 0) + (service.isPresent() ? 1 : 0) != 1) {
-            fields.reading().mistakes().add(fields.place(), "needs one of path, grpc and tcp: true", "exactly one");
+            fields.mistakes().add(fields.place(), "needs one of path, grpc and tcp: true", "exactly one");
         }
         Optional<String> path = fields.value("path", HealthReader::probePath, "a path, e.g. /healthz");
         Optional<String> host = fields.value("host", Terms::hostPattern, "a host, e.g. orders.example.com");

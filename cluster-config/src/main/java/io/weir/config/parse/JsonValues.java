@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * Parts of a document that are JSON values of their own (a JSON Schema, say), however they are written. Words that YAML takes
  * for something that JSON has not ({@code yes}, {@code 0x10}, {@code 12:30}) are mistakes: quoted, they are texts.
  */
-final class JsonValues {
+public final class JsonValues {
     private static final Pattern NUMBER =
             Pattern.compile("-?(?:0|[1-9][0-9]{0,99})(?:\\.[0-9]{1,100})?(?:[eE][+-]?[0-9]{1,3})?");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -36,7 +36,7 @@ final class JsonValues {
     }
 
     /** As JSON on one line, members in their order. */
-    static String text(Tree tree, Path path, Mistakes mistakes) {
+    public static String text(Tree tree, Path path, Mistakes mistakes) {
         try {
             return MAPPER.writeValueAsString(new JsonValues(mistakes).value(tree, path));
         } catch (JsonProcessingException e) {
@@ -45,7 +45,7 @@ final class JsonValues {
     }
 
     /** The texts in what {@link #text} wrote, names of members not among them. */
-    static List<String> texts(String json) {
+    public static List<String> texts(String json) {
         List<String> texts = new ArrayList<>();
         try {
             texts(MAPPER.readTree(json), texts);

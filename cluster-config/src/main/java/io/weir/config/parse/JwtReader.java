@@ -56,7 +56,7 @@ final class JwtReader {
                 fields.value("secret", Terms::secretRef, Terms.SECRET).map(TokenKeys.Shared::new);
         int ways = (fields.has("discovery") ? 1 : 0) + (fields.has("jwks") ? 1 : 0) + (fields.has("secret") ? 1 : 0);
         if (ways > 1) {
-            fields.reading().mistakes().add(fields.place(), "has keys in two ways", "one of discovery, jwks, secret");
+            fields.mistakes().add(fields.place(), "has keys in two ways", "one of discovery, jwks, secret");
         }
         if (ways == 0 && !issuer.isEmpty() && WebAddresses.secure(issuer).isEmpty()) {
             fields.mistake(
@@ -111,7 +111,7 @@ final class JwtReader {
                 .map(name -> new TokenPlace(Place.QUERY, name));
         fields.end();
         if (List.of("header", "cookie", "query").stream().filter(fields::has).count() != 1) {
-            fields.reading().mistakes().add(fields.place(), "needs one of header, cookie and query", "exactly one");
+            fields.mistakes().add(fields.place(), "needs one of header, cookie and query", "exactly one");
         }
         return header.or(() -> cookie).or(() -> query);
     }

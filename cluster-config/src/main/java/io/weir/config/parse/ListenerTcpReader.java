@@ -36,7 +36,7 @@ final class ListenerTcpReader {
         Map<String, String> byName = new LinkedHashMap<>();
         fields.pairs("sni", SNI, (host, upstream, place) -> {
             Optional<String> name = Terms.hostPattern(host).filter(pattern -> !pattern.startsWith("["));
-            Mistakes mistakes = fields.reading().mistakes();
+            Mistakes mistakes = fields.mistakes();
             if (name.isEmpty()) {
                 mistakes.add(place, "is no name that TLS asks for", Terms.HOST);
             } else if (Terms.name(upstream).isEmpty()) {

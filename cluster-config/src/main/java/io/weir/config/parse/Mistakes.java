@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Collects every mistake of one document. */
-final class Mistakes {
+public final class Mistakes {
     /** More than anybody reads; a document of a million mistakes must not make an answer of a million lines. */
     private static final int MAX = 1_000;
 
@@ -16,11 +16,11 @@ final class Mistakes {
         this.file = file;
     }
 
-    void add(Place place, String message, String expected) {
+    public void add(Place place, String message, String expected) {
         add(place.at(), place.path().toString(), message, expected);
     }
 
-    void add(Position at, String path, String message, String expected) {
+    public void add(Position at, String path, String message, String expected) {
         if (found.size() < MAX) {
             found.add(new Mistake(file, at.line(), at.column(), path, message, expected));
         }

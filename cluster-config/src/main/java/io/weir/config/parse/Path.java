@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import org.jspecify.annotations.Nullable;
 
 /** A field's path, e.g. {@code upstreams[2].timeouts.connect}; spelled out only when a mistake needs it. */
-final class Path {
+public final class Path {
     static final Path ROOT = new Path(null, "", -1);
 
     private final @Nullable Path parent;
@@ -16,11 +16,11 @@ final class Path {
         this.index = index;
     }
 
-    Path field(String field) {
+    public Path field(String field) {
         return new Path(this, field, -1);
     }
 
-    Path item(int position) {
+    public Path item(int position) {
         return new Path(this, "", position);
     }
 

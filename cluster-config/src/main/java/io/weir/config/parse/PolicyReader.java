@@ -13,15 +13,15 @@ final class PolicyReader {
     /** Null when it is none. */
     static @Nullable Policy read(Fields fields) {
         String name = fields.reading().names().declare(Names.Kind.POLICY, fields);
-        List<Optional<? extends Policy>> read = PolicyKind.ALL.stream()
+        List<Optional<? extends Policy>> read = PolicyKind.all().stream()
                 .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
                 .toList();
         fields.later("jwt", "quota", "concurrency", "mirror", "fault")
                 .later("body", "timeout")
                 .end();
-        if (PolicyKind.ALL.stream().filter(kind -> fields.has(kind.word())).count() != 1) {
-            String kinds = PolicyKind.ALL.stream().map(PolicyKind::word).collect(Collectors.joining(", "));
-            fields.reading().mistakes().add(fields.place(), "a policy is exactly one rule", "one of " + kinds);
+        if (PolicyKind.all().stream().filter(kind -> fields.has(kind.word())).count() != 1) {
+            String kinds = PolicyKind.all().stream().map(PolicyKind::word).collect(Collectors.joining(", "));
+            fields.mistakes().add(fields.place(), "a policy is exactly one rule", "one of " + kinds);
         }
         return read.stream().flatMap(Optional::stream).findFirst().orElse(null);
     }

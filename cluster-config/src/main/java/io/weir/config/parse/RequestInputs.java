@@ -4,7 +4,6 @@ import io.weir.config.adapt.RulePlaces;
 import io.weir.config.model.Adaptation;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
-import io.weir.config.model.Transform;
 import io.weir.config.model.ValuePlace;
 import io.weir.config.model.Variable;
 import java.util.Collection;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * What the rules of a route read of a request's headers and query, for every policy that can change the request or its response. A
@@ -34,7 +32,7 @@ public record RequestInputs(Set<String> headers, Set<String> query) {
                 rewrite.request().headers().rename().keySet().forEach(name -> headers.add(lower(name)));
                 query.addAll(rewrite.request().query().rename().keySet());
             }
-            variables(policy).forEach(variable -> {
+            policy.variables().forEach(variable -> {
                 if (variable.kind() == Variable.Kind.REQUEST_HEADER) {
                     headers.add(lower(variable.name()));
                 } else if (variable.kind() == Variable.Kind.QUERY) {
@@ -53,14 +51,6 @@ public record RequestInputs(Set<String> headers, Set<String> query) {
                     }
                 });
         return new RequestInputs(Set.copyOf(headers), Set.copyOf(query));
-    }
-
-    /** What the templates of a policy name. */
-    static Stream<Variable> variables(Policy policy) {
-        if (policy instanceof RewritePolicy rewrite) {
-            return rewrite.templates().flatMap(template -> template.variables()).distinct();
-        }
-        return policy instanceof Transform transform ? BodyStepsReader.variables(transform).stream() : Stream.of();
     }
 
     private static String lower(String name) {

@@ -31,7 +31,7 @@ final class RequestLimitsReader {
             fields.mistake("content-types", "is empty", "at least one media type, or no field");
         } else if (fields.isEmpty() || limits.isNothing() && fields.has("require-content-type")) {
             String expected = "body, uri, content-types or require-content-type: true";
-            fields.reading().mistakes().add(fields.place(), "limits nothing", expected);
+            fields.mistakes().add(fields.place(), "limits nothing", expected);
         }
         return limits;
     }

@@ -1,8 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.CachePolicy;
 import io.weir.config.model.Credential;
-import io.weir.config.model.GrpcPolicy;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.Variable;
@@ -44,7 +42,7 @@ final class RewriteChecks {
         boolean target = rewrite.request().method().isPresent()
                 || rewrite.request().path().isPresent()
                 || !rewrite.request().query().isEmpty();
-        if (target && find(GrpcPolicy.class).isPresent()) {
+        if (target && policies.stream().anyMatch(PolicyKind::callsGrpc)) {
             mistakes.add(
                     place,
                     owner + " changes which method of gRPC is called",
@@ -56,10 +54,7 @@ final class RewriteChecks {
     /** Whether the exchange has what the policy's templates name. */
     void variables(Policy policy) {
         String owner = "\"" + policy.name() + "\"";
-        RequestInputs.variables(policy).forEach(variable -> {
-            known(owner, variable);
-            stored(owner, variable);
-        });
+        policy.variables().forEach(variable -> known(owner, variable));
     }
 
     private void known(String owner, Variable variable) {
@@ -88,26 +83,6 @@ final class RewriteChecks {
                                 || credential instanceof Credential.Introspection
                                 || credential instanceof Credential.Oidc))
                 .isPresent();
-    }
-
-    /** What makes answers different, and is no part of the key, would be given to the next one who asks. */
-    private void stored(String owner, Variable variable) {
-        Optional<CachePolicy> cache = find(CachePolicy.class);
-        if (cache.isPresent() && !isInKey(cache.get(), variable)) {
-            String message = owner + " asks for {" + variable + "}, which \""
-                    + cache.get().name() + "\" does not tell stored answers apart by";
-            mistakes.add(place, message, "it in the key of the cache, or a route of its own");
-        }
-    }
-
-    private static boolean isInKey(CachePolicy cache, Variable variable) {
-        return switch (variable.kind()) {
-            case CONSUMER_NAME, CONSUMER_GROUPS, CONSUMER_PLAN -> cache.consumer();
-            case JWT, REQUEST_ID, CLIENT_ADDRESS -> false;
-            case REQUEST_HEADER, QUERY -> true; // RequestInputs adds them
-            case PATH, PATH_REST, REQUEST_METHOD, REQUEST_HOST, REQUEST_PATH, API_NAME, API_VERSION -> true;
-            case RESPONSE_HEADER, RESPONSE_STATUS -> true;
-        };
     }
 
     private <T> Optional<T> find(Class<T> kind) {

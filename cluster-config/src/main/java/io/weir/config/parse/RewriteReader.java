@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Reads {@code rewrite} of a policy. */
-final class RewriteReader {
+public final class RewriteReader {
     private static final String PATH = "a path such as /users/{path.id}";
-    static final String WHEN = "a mapping such as { status: 404 }";
+    public static final String WHEN = "a mapping such as { status: 404 }";
     private static final String STATUS = "a status of an answer, 200 to 599, but for 206 and 304";
     private static final String STATUSES = "a status such as 404, or 4xx";
     private static final String METHOD = Terms.METHOD + ", but for HEAD, CONNECT and TRACE";
@@ -30,7 +30,7 @@ final class RewriteReader {
                 .orElse(RequestEdits.NONE);
         RewritePolicy policy = new RewritePolicy(name, request, answers(fields));
         if (!fields.has("request") && !fields.has("response")) {
-            fields.reading().mistakes().add(fields.place(), "rewrites nothing", "request or response");
+            fields.mistakes().add(fields.place(), "rewrites nothing", "request or response");
         }
         fields.end();
         return policy;
@@ -42,7 +42,7 @@ final class RewriteReader {
                 method, path(fields), TemplateEditsReader.query(fields), TemplateEditsReader.requestFields(fields));
         fields.later("body", "when").end();
         if (fields.isEmpty()) {
-            fields.reading().mistakes().add(fields.place(), "rewrites nothing", "method, path, query or headers");
+            fields.mistakes().add(fields.place(), "rewrites nothing", "method, path, query or headers");
         }
         return edits;
     }
@@ -52,7 +52,7 @@ final class RewriteReader {
     }
 
     private static Optional<Template> path(Fields fields) {
-        Mistakes mistakes = fields.reading().mistakes();
+        Mistakes mistakes = fields.mistakes();
         return fields.value("path", Terms::any, PATH)
                 .flatMap(text -> TemplateReader.read(mistakes, fields.place("path"), text, false))
                 .filter(template -> {
@@ -105,15 +105,15 @@ final class RewriteReader {
         TemplateEdits headers = TemplateEditsReader.answerFields(fields);
         fields.later("body").end();
         if (!fields.has("status") && !fields.has("headers")) {
-            fields.reading().mistakes().add(fields.place(), "rewrites nothing", "status or headers");
+            fields.mistakes().add(fields.place(), "rewrites nothing", "status or headers");
         }
         return new AnswerEdits(when, status, headers);
     }
 
-    static List<Statuses> when(Fields fields) {
+    public static List<Statuses> when(Fields fields) {
         List<Statuses> statuses = fields.oneOrMore("status", STATUSES, RewriteReader::statuses);
         if (!fields.has("status") || fields.isEmptyList("status")) {
-            fields.reading().mistakes().add(fields.place(), "is no condition", WHEN);
+            fields.mistakes().add(fields.place(), "is no condition", WHEN);
         }
         fields.end();
         return statuses;

@@ -127,7 +127,7 @@ final class RouteReader {
         if (fields.tree(field) instanceof Tree.Mapping) {
             fields.pairs(field, FIELD_MATCH, (key, value, place) -> {
                 if (name.apply(key).isEmpty()) {
-                    fields.reading().mistakes().add(place, "\"" + key + "\" is not a name", expected);
+                    fields.mistakes().add(place, "\"" + key + "\" is not a name", expected);
                 }
                 matches.add(new Match.FieldMatch(key, Optional.of(value)));
             });
@@ -135,7 +135,7 @@ final class RouteReader {
             matches.addAll(fields.items(field, FIELD_MATCH, (item, path) -> {
                 if (item instanceof Tree.Scalar scalar) {
                     if (name.apply(scalar.text()).isEmpty()) {
-                        fields.reading().mistakes().add(new Place(item.at(), path), "is " + item.kind(), expected);
+                        fields.mistakes().add(new Place(item.at(), path), "is " + item.kind(), expected);
                     }
                     return new Match.FieldMatch(scalar.text(), Optional.empty());
                 }

@@ -146,6 +146,6 @@ final class TemplateEditsReader {
     }
 
     private Mistakes mistakes() {
-        return fields.reading().mistakes();
+        return fields.mistakes();
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * Reads one template: text with {@code {VARIABLE}} or {@code {VARIABLE|DEFAULT}} in it. After a mistake there is none, and
  * what is wrong has been noted.
  */
-final class TemplateReader {
+public final class TemplateReader {
     static final String EXPECTED = "text with variables such as {path.id}, {query.page|1} or {jwt.sub}";
 
     private final Mistakes mistakes;
@@ -31,7 +31,7 @@ final class TemplateReader {
     }
 
     /** @param ofAnswer whether what the backend has answered is known where it is filled */
-    static Optional<Template> read(Mistakes mistakes, Place place, String text, boolean ofAnswer) {
+    public static Optional<Template> read(Mistakes mistakes, Place place, String text, boolean ofAnswer) {
         TemplateReader reader = new TemplateReader(mistakes, place, text, ofAnswer);
         reader.read();
         return reader.bad ? Optional.empty() : Optional.of(new Template(reader.parts));

@@ -13,7 +13,7 @@ public final class TemplateText {
     }
 
     /** Empty when it is none. */
-    static Optional<Template> read(String text) {
+    public static Optional<Template> read(String text) {
         return TemplateReader.read(new Mistakes(""), new Place(new Position(1, 1), Path.ROOT), text, true);
     }
 }

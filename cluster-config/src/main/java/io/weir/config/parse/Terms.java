@@ -15,20 +15,20 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** The small grammars of the document: each reads a word, or answers empty. The constants say what is expected. */
-final class Terms {
-    static final String SCOPE = "a scope (visible ASCII without quotes or backslashes)";
-    static final String NAME = "a name of letters, digits, '.', '_' or '-', at most 100";
-    static final String ADDRESS = "host:port, e.g. 10.0.0.11:9001 or [::1]:9001";
-    static final String HOST = "a host such as api.example.com or *.example.com, without a port";
-    static final String METHOD = "a request method in capitals, e.g. GET";
-    static final String FIELD = "a header field name, e.g. X-Api-Key";
-    static final String VALUE = "printable ASCII text";
-    static final String NETWORK = "an address or network, e.g. 10.0.0.0/8 or ::1";
-    static final String DATE = "a date, e.g. 2027-01-31";
-    static final String INSTANT = "a date or a time in UTC, e.g. 2027-01-31 or 2027-01-31T12:00:00Z";
-    static final String KEY = "consumer, address, route, header:NAME, query:NAME, path:PARAMETER or claim:NAME";
-    static final String SECRET = "file:PATH or env:NAME";
-    static final String TRUTH = "true or false";
+public final class Terms {
+    public static final String SCOPE = "a scope (visible ASCII without quotes or backslashes)";
+    public static final String NAME = "a name of letters, digits, '.', '_' or '-', at most 100";
+    public static final String ADDRESS = "host:port, e.g. 10.0.0.11:9001 or [::1]:9001";
+    public static final String HOST = "a host such as api.example.com or *.example.com, without a port";
+    public static final String METHOD = "a request method in capitals, e.g. GET";
+    public static final String FIELD = "a header field name, e.g. X-Api-Key";
+    public static final String VALUE = "printable ASCII text";
+    public static final String NETWORK = "an address or network, e.g. 10.0.0.0/8 or ::1";
+    public static final String DATE = "a date, e.g. 2027-01-31";
+    public static final String INSTANT = "a date or a time in UTC, e.g. 2027-01-31 or 2027-01-31T12:00:00Z";
+    public static final String KEY = "consumer, address, route, header:NAME, query:NAME, path:PARAMETER or claim:NAME";
+    public static final String SECRET = "file:PATH or env:NAME";
+    public static final String TRUTH = "true or false";
 
     private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
     /** RFC 6749 §3.3. */
@@ -64,7 +64,7 @@ final class Terms {
     }
 
     /** Events per second, above 0. */
-    static Optional<Double> rate(String text, double fastest) {
+    public static Optional<Double> rate(String text, double fastest) {
         return Units.rate(text).stream()
                 .filter(rate -> rate > 0 && rate <= fastest)
                 .boxed()
@@ -72,72 +72,72 @@ final class Terms {
     }
 
     /** The one of {@code values} that the document spells so. */
-    static <T> Optional<T> oneOf(T[] values, Function<T, String> spell, String text) {
+    public static <T> Optional<T> oneOf(T[] values, Function<T, String> spell, String text) {
         return Arrays.stream(values)
                 .filter(one -> spell.apply(one).equals(text))
                 .findFirst();
     }
 
-    static Optional<String> scope(String text) {
+    public static Optional<String> scope(String text) {
         return matching(SCOPES, text);
     }
 
-    static Optional<String> name(String text) {
+    public static Optional<String> name(String text) {
         return matching(NAMES, text);
     }
 
-    static Optional<String> any(String text) {
+    public static Optional<String> any(String text) {
         return Optional.of(text);
     }
 
-    static Optional<String> method(String text) {
+    public static Optional<String> method(String text) {
         return matching(METHODS, text);
     }
 
-    static Optional<String> field(String text) {
+    public static Optional<String> field(String text) {
         return matching(TOKEN, text);
     }
 
-    static Optional<String> queryName(String text) {
+    public static Optional<String> queryName(String text) {
         return matching(QUERY_NAME, text);
     }
 
     /** A field value; empty text is one. */
-    static Optional<String> fieldValue(String text) {
+    public static Optional<String> fieldValue(String text) {
         return text.isEmpty() ? Optional.of(text) : matching(VISIBLE, text);
     }
 
     /** A field value that is not empty. */
-    static Optional<String> fieldText(String text) {
+    public static Optional<String> fieldText(String text) {
         return matching(VISIBLE, text).filter(value -> value.length() <= 1000);
     }
 
-    static Optional<String> claim(String text) {
+    public static Optional<String> claim(String text) {
         return matching(CLAIMS, text);
     }
 
     /** A media type or its second half. */
-    static Optional<String> mediaWord(String text) {
+    public static Optional<String> mediaWord(String text) {
         return matching(MEDIA_WORDS, text);
     }
 
-    static Optional<String> sha256(String text) {
+    public static Optional<String> sha256(String text) {
         return matching(SHA256, text.toLowerCase(Locale.ROOT));
     }
 
     /** Whether a rule may set, add or remove the field. */
-    static boolean mayEdit(String field) {
+    public static boolean mayEdit(String field) {
         return !UNTOUCHABLE.contains(field.toLowerCase(Locale.ROOT));
     }
 
-    static Optional<SecretRef> secretRef(String text) {
+    public static Optional<SecretRef> secretRef(String text) {
         if (text.startsWith("file:") && text.length() > 5 && text.indexOf('\0') < 0) {
             return Optional.of(new SecretRef(SecretRef.Kind.FILE, text.substring(5)));
         }
         return matching(VARIABLE, text).map(found -> new SecretRef(SecretRef.Kind.ENV, found.substring(4)));
     }
 
-    static Optional<Boolean> truth(String text) {
+    public static Optional<Boolean> truth(String text) {
         return switch (text) {
             case "true" -> Optional.of(true);
             case "false" -> Optional.of(false);
@@ -145,7 +145,7 @@ final class Terms {
         };
     }
 
-    static Optional<Integer> integer(String text, int from, int to) {
+    public static Optional<Integer> integer(String text, int from, int to) {
         try {
             int value = Integer.parseInt(text);
             return value >= from && value <= to ? Optional.of(value) : Optional.empty();
@@ -154,7 +154,7 @@ final class Terms {
         }
     }
 
-    static Optional<LocalDate> date(String text) {
+    public static Optional<LocalDate> date(String text) {
         try {
             return Optional.of(LocalDate.parse(text));
         } catch (DateTimeException e) {
@@ -163,7 +163,7 @@ final class Terms {
     }
 
     /** A day begins at midnight, UTC. */
-    static Optional<Instant> instant(String text) {
+    public static Optional<Instant> instant(String text) {
         try {
             return Optional.of(
                     text.length() == 10
@@ -175,7 +175,7 @@ final class Terms {
     }
 
     /** An exact or wildcard host of a match, in lower case. */
-    static Optional<String> hostPattern(String text) {
+    public static Optional<String> hostPattern(String text) {
         String host = text.toLowerCase(Locale.ROOT);
         if (host.startsWith("*.")) {
             return isName(host.substring(2)) ? Optional.of(host) : Optional.empty();
@@ -200,7 +200,7 @@ final class Terms {
     }
 
     /** @param lowestPort 0 where the system may choose, else 1 */
-    static Optional<HostPort> hostPort(String text, int lowestPort) {
+    public static Optional<HostPort> hostPort(String text, int lowestPort) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
             return Optional.empty();
@@ -214,11 +214,11 @@ final class Terms {
     }
 
     /** An address or CIDR network, as written. */
-    static Optional<String> network(String text) {
+    public static Optional<String> network(String text) {
         return Addresses.isNetwork(text) ? Optional.of(text.toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 
-    static Optional<RequestKey> requestKey(String text) {
+    public static Optional<RequestKey> requestKey(String text) {
         int colon = text.indexOf(':');
         if (colon < 0) {
             return switch (text) {
@@ -237,5 +237,11 @@ final class Terms {
             case "claim" -> claim(name).map(claim -> new RequestKey(RequestKey.Kind.CLAIM, claim));
             default -> Optional.empty();
         };
+    }
+
+    /** {@code file:PATH} */
+    public static Optional<String> fileReference(String text) {
+        boolean good = text.startsWith("file:") && secretRef(text).isPresent();
+        return good ? Optional.of(text) : Optional.empty();
     }
 }

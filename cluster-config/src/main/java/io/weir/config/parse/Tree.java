@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A document as written: mappings, sequences and scalars, each with its position. Duplicate keys are gone already. */
-sealed interface Tree {
+public sealed interface Tree {
     Position at();
 
     /** What a person would call it. */
@@ -37,7 +37,7 @@ sealed interface Tree {
     /** One word. Most fields care for its text alone; {@link JsonValues} for what it was written as. */
     record Scalar(Position at, String text, Form form) implements Tree {
         /** What a word is without further knowledge, by the rules of the text it stands in. */
-        enum Form {
+        public enum Form {
             TEXT,
             NUMBER,
             TRUTH,

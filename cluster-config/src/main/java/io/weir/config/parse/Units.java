@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Quantities as people write them, both ways: {@code 300ms}, {@code 100/s}, {@code 32KiB}, {@code 20%}. */
-final class Units {
+public final class Units {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
     private static final Pattern RATE = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,17})?)\\s*/\\s*([a-z]+)");
     private static final Pattern PERCENT = Pattern.compile("(\\d{1,3})\\s*%");
@@ -85,7 +85,7 @@ final class Units {
     }
 
     /** Bytes: {@code 512B}, {@code 32KiB}, {@code 1MiB}, {@code 2GiB}, {@code 10kB}, {@code 1MB}; {@code 0} needs no unit. */
-    static OptionalLong size(String text) {
+    public static OptionalLong size(String text) {
         Matcher matcher = AMOUNT.matcher(text.strip());
         if (!matcher.matches()) {
             return OptionalLong.empty();
@@ -113,7 +113,7 @@ final class Units {
     }
 
     /** The shortest text that {@link #size} reads back. */
-    static String size(long bytes) {
+    public static String size(long bytes) {
         if (bytes == 0) {
             return "0B";
         }

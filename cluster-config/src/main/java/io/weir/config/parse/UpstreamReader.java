@@ -140,7 +140,7 @@ final class UpstreamReader {
         Duration idle = Numbers.duration(fields, "idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
         fields.end();
         if (fields.has("cookie") == fields.has("key")) {
-            fields.reading().mistakes().add(fields.place(), "needs one of cookie and key", "exactly one");
+            fields.mistakes().add(fields.place(), "needs one of cookie and key", "exactly one");
         }
         if (fields.has("cookie") && fields.has("idle")) {
             fields.mistake("idle", "has no meaning for a cookie, which is stateless", "idle only with key");

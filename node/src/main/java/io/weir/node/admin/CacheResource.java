@@ -1,9 +1,9 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.EnumWords;
-import io.weir.node.state.Caches;
-import io.weir.node.state.Purge;
 import io.weir.node.state.PurgeDesk;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.Purge;
 import io.weir.protocol.admin.CachesReport;
 import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.StoredReport;

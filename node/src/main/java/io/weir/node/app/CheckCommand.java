@@ -2,9 +2,11 @@ package io.weir.node.app;
 
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Check;
-import io.weir.node.filter.validate.ContractFiles;
-import io.weir.node.state.DocumentFiles;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.PolicyModule;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,7 +22,15 @@ final class CheckCommand implements Callable<Integer> {
 
     private Check.Findings contracts(GatewayDocument document) {
         Path folder = file.toAbsolutePath().getParent();
-        return ContractFiles.of(document, new DocumentFiles(folder == null ? Path.of("") : folder));
+        DocumentFiles files = new DocumentFiles(folder == null ? Path.of("") : folder);
+        List<String> mistakes = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        for (PolicyModule module : PolicyModule.all()) {
+            Check.Findings found = module.checkFiles(document, files);
+            mistakes.addAll(found.mistakes());
+            warnings.addAll(found.warnings());
+        }
+        return new Check.Findings(mistakes, warnings);
     }
 
     @Override

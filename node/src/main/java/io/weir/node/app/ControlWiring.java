@@ -26,13 +26,14 @@ import io.weir.node.control.session.ClusterSessions;
 import io.weir.node.control.session.CookieKeys;
 import io.weir.node.control.traffic.ClusterTraffic;
 import io.weir.node.dataplane.DataPlane;
-import io.weir.node.filter.cache.CacheStores;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Stager;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.telemetry.Telemetry;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.PolicyModule;
 import io.weir.protocol.admin.NodeReport;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,7 +60,7 @@ final class ControlWiring {
     private final ClusterTokens tokens;
     private final ClusterAudit audit;
     private final ClusterReplays replays;
-    private final CacheStores caches;
+    private final Caches caches;
     private final ClusterPurges purges;
     private final ClusterTraffic traffic;
     private final ClusterPeers peers;
@@ -67,7 +68,10 @@ final class ControlWiring {
     ControlWiring(NodeSettings settings, Membership membership, Snapshots snapshots, Telemetry telemetry)
             throws IOException {
         this.settings = settings;
-        caches = new CacheStores(settings.dataDir());
+        caches = PolicyModule.all().stream()
+                .flatMap(module -> module.openCaches(settings.dataDir()).stream())
+                .findFirst()
+                .orElse(Caches.NONE);
         this.membership = membership;
         this.system = membership.system();
         this.snapshots = snapshots;
@@ -109,7 +113,7 @@ final class ControlWiring {
         return revocations;
     }
 
-    CacheStores caches() {
+    Caches caches() {
         return caches;
     }
 

@@ -6,11 +6,11 @@ import io.weir.node.control.cache.ClusterPeers;
 import io.weir.node.control.membership.ClusterTls;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.PeerTls;
-import io.weir.node.filter.cache.CacheStores;
-import io.weir.node.filter.cache.PeerDoor;
 import io.weir.node.state.BackendTls;
 import io.weir.node.state.EndpointStatuses;
-import io.weir.node.state.Stager;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.StagingException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -34,17 +34,21 @@ final class PeerWiring {
             ActorSystem<?> system,
             ExecutionContextExecutor blocking,
             DataPlane dataPlane,
-            CacheStores caches,
+            Caches caches,
             ClusterPeers peers,
             EndpointStatuses statuses) {
+        Filter server = caches.peerServer().orElse(null);
+        if (server == null) {
+            return;
+        }
         PeerTls tls = settings.tls().map(files -> tls(files, system, blocking)).orElse(null);
         HostPort address = new HostPort(settings.address().host(), settings.peerPort());
         try {
-            int port = dataPlane.openDoor(address, new PeerDoor(caches), tls).getPort();
+            int port = dataPlane.openDoor(address, server, tls).getPort();
             peers.open(port, statuses, way(tls));
             caches.share(peers);
             LOG.info("other nodes request cached responses at {}:{}", address.host(), port);
-        } catch (Stager.StagingException e) {
+        } catch (StagingException e) {
             LOG.warn("caching between nodes is disabled on this node (weir.cluster.peer-port): {}", e.getMessage());
         }
     }

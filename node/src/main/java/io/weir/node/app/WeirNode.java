@@ -4,8 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.weir.config.formation.Isolated;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.model.CachePolicy;
-import io.weir.config.model.GatewayDocument;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.Configuration;
@@ -33,7 +31,6 @@ import io.weir.node.filter.auth.token.IssuedRoles;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
-import io.weir.node.state.DocumentFiles;
 import io.weir.node.state.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
@@ -42,6 +39,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Spread;
 import io.weir.node.telemetry.Telemetry;
+import io.weir.policy.api.DocumentFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -316,7 +314,8 @@ final class WeirNode implements Rejoining.Node {
                 return Done.getInstance();
             });
         });
-        snapshots.onActivate(snapshot -> control.caches().live(cachePolicies(snapshot.document())));
+        snapshots.onActivate(
+                snapshot -> control.caches().live(snapshot.document().policies()));
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 logListeners();
@@ -361,13 +360,6 @@ final class WeirNode implements Rejoining.Node {
         if (!control.revocations().caughtUp() && !own.isEnding()) {
             LOG.warn("waiting for the revocation lists of a majority of the nodes");
         }
-    }
-
-    private static List<CachePolicy> cachePolicies(GatewayDocument document) {
-        return document.policies().stream()
-                .filter(CachePolicy.class::isInstance)
-                .map(CachePolicy.class::cast)
-                .toList();
     }
 
     private static void warnOfBlindTrust(Upstream upstream) {

@@ -21,11 +21,11 @@ import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.filter.EndpointPickers;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Filter;
 import io.weir.node.state.Observations;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Recorder;
 import io.weir.node.state.Snapshots;
+import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +135,7 @@ public final class DataPlane implements Observations, Probes {
      * @param address port 0: the system chooses
      * @param doorkeeper answers all that comes, which goes nowhere else
      * @return where it listens
-     * @throws io.weir.node.state.Stager.StagingException when it cannot listen there
+     * @throws io.weir.policy.api.StagingException when it cannot listen there
      */
     public InetSocketAddress openDoor(HostPort address, Filter doorkeeper, @Nullable PeerTls tls) {
         return listeners.openDoor(Door.listener(address), Door.route(doorkeeper), tls == null ? null : tls::server);

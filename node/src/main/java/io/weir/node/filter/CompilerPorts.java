@@ -1,10 +1,8 @@
 package io.weir.node.filter;
 
 import io.weir.node.filter.auth.token.IdentityProviders;
-import io.weir.node.filter.cache.CacheStores;
 import io.weir.node.state.BackendTls;
 import io.weir.node.state.Certificates;
-import io.weir.node.state.DocumentFiles;
 import io.weir.node.state.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiters;
@@ -12,6 +10,8 @@ import io.weir.node.state.Replays;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.SessionDesk;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.DocumentFiles;
 import java.util.concurrent.Executor;
 
 /**
@@ -36,4 +36,4 @@ public record CompilerPorts(
         Executor workers,
         IdentityProviders providers,
         Replays replays,
-        CacheStores caches) {}
+        Caches caches) {}

@@ -1,7 +1,7 @@
 package io.weir.node.filter;
 
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 
 /**

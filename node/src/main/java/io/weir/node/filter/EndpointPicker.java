@@ -2,9 +2,9 @@ package io.weir.node.filter;
 
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.FilterContext;
 import io.weir.node.state.LoopLoad;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.policy.api.FilterContext;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the endpoint of an attempt. One a loop (see {@link EndpointPickers}), only on that loop; never waits. */

@@ -2,14 +2,15 @@ package io.weir.node.filter;
 
 import io.weir.config.model.Action;
 import io.weir.config.model.BrowserPolicy;
-import io.weir.config.model.CachePolicy;
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.model.HttpsPolicy;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Protection;
 import io.weir.config.model.RequestKey;
-import io.weir.config.model.Transform;
+import io.weir.config.model.RewritePolicy;
+import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.decide.auth.AccessDecision;
 import io.weir.node.decide.route.Guards;
 import io.weir.node.filter.adapt.AdaptedVersion;
@@ -21,24 +22,28 @@ import io.weir.node.filter.auth.HostCredentials;
 import io.weir.node.filter.auth.IdentityFields;
 import io.weir.node.filter.auth.RefererFilter;
 import io.weir.node.filter.auth.WithholdFilter;
-import io.weir.node.filter.cache.CacheFilter;
-import io.weir.node.filter.cache.RouteKey;
+import io.weir.node.filter.coding.CompressFilter;
+import io.weir.node.filter.coding.DecompressFilter;
 import io.weir.node.filter.coding.FixedAnswerFilter;
-import io.weir.node.filter.edit.DocumentEdits;
+import io.weir.node.filter.protect.AddressFilter;
 import io.weir.node.filter.protect.CorsFilter;
+import io.weir.node.filter.protect.CsrfFilter;
+import io.weir.node.filter.protect.RequestLimitsFilter;
 import io.weir.node.filter.protect.SecurityFields;
-import io.weir.node.filter.transform.BodyEdits;
-import io.weir.node.filter.transform.TransformFilter;
-import io.weir.node.filter.work.BoundedWork;
-import io.weir.node.state.DocumentFiles;
-import io.weir.node.state.Filter;
+import io.weir.node.filter.rewrite.RewriteFilter;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.RouteRules;
+import io.weir.policy.api.Stage;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -49,12 +54,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Makes the filters of routes from their policies, in the order of {@link FilterStage}, and merges their header edits. */
-final class FilterChain {
+/** Makes the filters of routes from their policies, in the order of {@link Stage}, and merges their header edits. */
+final class FilterChain implements PolicyModule.Gateway {
     private static final byte[] NO_ROUTE = new byte[0];
     private static final int AT_ONCE = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     private static final Problem NO_RULE =
-            Problem.of(403, "forbidden", "Access denied").withDetail("No rule says who may.");
+            Problem.of(403, "forbidden", "Access denied").withDetail("The route has no authorize policy.");
 
     private final Map<String, Policy> policies = new LinkedHashMap<>();
     private final Map<String, RateLimitTerms> limits = new HashMap<>();
@@ -67,15 +72,13 @@ final class FilterChain {
     /** By the names of a route's policies: most routes of a large configuration have the same few combinations. */
     private final Map<List<String>, PolicySet> sets = new HashMap<>();
 
-    /** By the names of policies: the filters that do not depend on the route. */
-    private final Map<FilterStage, Map<String, Filter>> shared = new EnumMap<>(FilterStage.class);
-
     /** By the names of the rule and of the policy that identifies the caller. */
     private final Map<List<String>, Filter> authorize = new HashMap<>();
 
-    private final Map<Class<?>, BoundedWork> workers = new HashMap<>();
-
     private final Map<List<Filter>, Filter[]> chains = new HashMap<>();
+    private final Map<String, Filter> limitFilters = new HashMap<>();
+    private final FilterFactories factories = new FilterFactories();
+    private final GatewayDocument document;
     private final Consumers consumers;
     private final CompilerPorts ports;
     private final AuthenticationState authentication;
@@ -87,14 +90,14 @@ final class FilterChain {
     private final Filter dropIdentity;
     private final Filter denyWithoutRule = new DenyFilter(NO_RULE);
     private final boolean deniesWithoutRule;
-    private final BoundedWork adaptWorkers;
 
     FilterChain(GatewayDocument document, CompilerPorts ports, AuthenticationState authentication) {
+        this.document = document;
         this.ports = ports;
         this.authentication = authentication;
         this.consumers = new Consumers(document.consumers(), ports.revocations());
         for (Policy policy : document.policies()) {
-            FilterStage.requireStage(policy);
+
             policies.put(policy.name(), policy);
             if (policy instanceof Policy.RateLimit limit) {
                 limits.put(limit.name(), new RateLimitTerms(limit, ports.limiters()));
@@ -105,42 +108,69 @@ final class FilterChain {
         dropIdentity = new DropFieldsFilter(identityFields);
         hostCredentials = new HostCredentials(document);
         deniesWithoutRule = document.defaults().deniesWithoutRule();
-        adaptWorkers = AdaptedVersion.workers(ports.workers());
+        addCoreFilters(factories);
+        PolicyModule.all().forEach(module -> module.addFilters(factories, this));
+        document.policies().forEach(factories::require);
     }
 
-    /** In the order of {@link FilterStage}. */
+    private void addCoreFilters(FilterFactories filters) {
+        BoundedWork adaptWorkers = AdaptedVersion.workers(ports.workers());
+        filters.perPolicy(Stage.CORS, BrowserPolicy.Cors.class, CorsFilter::new);
+        filters.perPolicy(Stage.HTTPS, HttpsPolicy.Redirect.class, HttpsRedirectFilter::new);
+        filters.perPolicy(Stage.HTTPS, HttpsPolicy.Hsts.class, HstsFilter::new);
+        filters.optional(Stage.SANITIZE, route -> dropIdentity());
+        filters.optional(Stage.SANITIZE, this::withheld);
+        filters.optional(Stage.SANITIZE, this::referer);
+        filters.perPolicy(Stage.PROTECT, Protection.Address.class, policy -> new AddressFilter(policy, files()));
+        filters.perPolicy(Stage.PROTECT, Protection.RequestLimits.class, RequestLimitsFilter::new);
+        filters.perPolicy(Stage.PROTECT, WebSocketPolicy.class, WebSocketFilter::new);
+        filters.perPolicy(Stage.PROTECT, BrowserPolicy.Csrf.class, CsrfFilter::new);
+        filters.optional(Stage.PROTECT, this::denyWithoutRule);
+        filters.perPolicy(Stage.AUTHENTICATE, Policy.Authenticate.class, this::authenticator);
+        filters.withRoute(Stage.AUTHORIZE, Policy.Authorize.class, this::authorize);
+        filters.withRoute(Stage.RATE_LIMIT, Policy.RateLimit.class, this::rateLimit);
+        filters.perPolicy(Stage.DECOMPRESS, CodingPolicy.Decompress.class, DecompressFilter::new);
+        filters.perPolicy(Stage.COMPRESS, CodingPolicy.Compress.class, CompressFilter::new);
+        filters.anyRoute(
+                Stage.ENTITY_TAGS,
+                route -> route.changeResponses() ? Optional.of(new EntityTagFilter(route.digest())) : Optional.empty());
+        filters.optional(Stage.ADAPT, route -> route.adapted().map(version -> version.filter(adaptWorkers)));
+        filters.perPolicy(Stage.REWRITE, RewritePolicy.class, RewriteFilter::new);
+        filters.optional(Stage.STICKY_SESSION, this::sticky);
+    }
+
+    @Override
+    public GatewayDocument configuration() {
+        return document;
+    }
+
+    @Override
+    public DocumentFiles files() {
+        return ports.files();
+    }
+
+    @Override
+    public BoundedWork workers(int maxWaiting) {
+        return new BoundedWork(ports.workers(), AT_ONCE, maxWaiting);
+    }
+
+    @Override
+    public Caches caches() {
+        return ports.caches();
+    }
+
+    @Override
+    public FieldName[] identityHeaders() {
+        return identityFields.clone();
+    }
+
+    /** In the order of {@link Stage}. */
     Filter[] filters(List<String> names, String route, List<String> hosts, UpstreamPlan[] targets, RouteRules rules) {
         return filters(new RouteFilters(this, names, route, hosts, targets, rules, Optional.empty(), List.of()));
     }
 
     Filter[] filters(RouteFilters route) {
-        List<Filter> filters = new ArrayList<>();
-        for (FilterStage stage : FilterStage.values()) {
-            stage.addTo(filters, route);
-        }
-        return chains.computeIfAbsent(filters, same -> same.toArray(Filter[]::new));
-    }
-
-    <P extends Policy> Filter shared(FilterStage stage, P policy, FilterStage.SharedFactory<P> factory) {
-        return shared.computeIfAbsent(stage, any -> new HashMap<>())
-                .computeIfAbsent(policy.name(), name -> factory.make(policy, this));
-    }
-
-    CompilerPorts ports() {
-        return ports;
-    }
-
-    DocumentFiles files() {
-        return ports.files();
-    }
-
-    /**
-     * For all policies of a kind, which share the workers with others.
-     *
-     * @param waiting so much work may wait
-     */
-    BoundedWork workers(Class<? extends Policy> kind, int waiting) {
-        return workers.computeIfAbsent(kind, any -> new BoundedWork(ports.workers(), AT_ONCE, waiting));
+        return chains.computeIfAbsent(factories.filters(route), same -> same.toArray(Filter[]::new));
     }
 
     Optional<Filter> dropIdentity() {
@@ -157,25 +187,8 @@ final class FilterChain {
         RateLimitTerms terms = Objects.requireNonNull(limits.get(policy.name()));
         return policy.key().kind() == RequestKey.Kind.ROUTE
                 ? new RateLimitFilter(policy.key(), terms, route.key())
-                : shared(
-                        FilterStage.RATE_LIMIT,
-                        policy,
-                        (limit, chain) -> new RateLimitFilter(limit.key(), terms, NO_ROUTE));
-    }
-
-    Filter cache(CachePolicy policy, RouteFilters route) {
-        RouteRules rules = route.rules();
-        RouteKey key = RouteKey.of(route.name(), rules.digest(), rules.inputs(), rules.changeResponses());
-        return new CacheFilter(policy, ports.caches(), key, rules.same(), identityFields);
-    }
-
-    Filter transform(Transform policy) {
-        List<BodyEdits> edits = DocumentEdits.of(policy).map(List::of).orElse(List.of());
-        return TransformFilter.of(policy, edits, workers(Transform.class, 32));
-    }
-
-    Optional<Filter> adapt(RouteFilters route) {
-        return route.adapted().map(version -> version.filter(adaptWorkers));
+                : limitFilters.computeIfAbsent(
+                        policy.name(), name -> new RateLimitFilter(policy.key(), terms, NO_ROUTE));
     }
 
     Optional<Filter> sticky(RouteFilters route) {
@@ -291,9 +304,7 @@ final class FilterChain {
         of(names, HttpsPolicy.Hsts.class).forEach(policy -> all.add(HstsFilter.NOT_THE_BACKENDS));
         of(names, BrowserPolicy.Cors.class).forEach(policy -> all.add(CorsFilter.NOT_THE_BACKENDS));
         of(names, BrowserPolicy.SecurityHeaders.class).forEach(policy -> all.add(new SecurityFields(policy).edits()));
-        of(names, CachePolicy.class).stream()
-                .filter(CachePolicy::stripTags)
-                .forEach(policy -> all.add(CacheFilter.WITHOUT_TAGS));
+        policies(names).forEach(policy -> all.add(new FieldEdits(Map.of(), Map.of(), policy.removedResponseHeaders())));
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.response()));
         all.add(own);
         return FieldEditing.merge(all);

@@ -2,8 +2,8 @@ package io.weir.node.filter;
 
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HttpsPolicy;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

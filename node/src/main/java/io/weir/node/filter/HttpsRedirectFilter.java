@@ -1,8 +1,8 @@
 package io.weir.node.filter;
 
 import io.weir.config.model.HttpsPolicy;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 

@@ -1,13 +1,13 @@
 package io.weir.node.filter;
 
 import io.weir.config.model.RequestKey;
-import io.weir.node.decide.auth.Claims;
-import io.weir.node.decide.route.QueryBytes;
-import io.weir.node.state.ConsumerPlan;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.Identity;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.support.Claims;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 
 /**

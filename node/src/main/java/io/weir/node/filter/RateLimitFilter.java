@@ -1,10 +1,10 @@
 package io.weir.node.filter;
 
 import io.weir.config.model.RequestKey;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
 import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Digits;
 import io.weir.protocol.http.Problem;
 import java.util.Arrays;

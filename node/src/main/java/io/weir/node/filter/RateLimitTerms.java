@@ -1,9 +1,9 @@
 package io.weir.node.filter;
 
 import io.weir.config.model.Policy;
-import io.weir.node.state.ConsumerPlan;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiters;
+import io.weir.policy.api.ConsumerPlan;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

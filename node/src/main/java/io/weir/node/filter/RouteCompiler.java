@@ -18,12 +18,13 @@ import io.weir.node.decide.route.VersionChoice;
 import io.weir.node.filter.adapt.AdaptedVersion;
 import io.weir.node.filter.adapt.VersionNameFilter;
 import io.weir.node.filter.auth.AuthenticationState;
-import io.weir.node.state.DocumentFiles;
-import io.weir.node.state.Filter;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.state.WeightedTargets;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.RouteRules;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -43,7 +44,6 @@ final class RouteCompiler {
     private final GatewayDocument document;
     private final Map<String, UpstreamPlan> upstreams;
     private final FilterChain chain;
-    private final CachedPaths cached;
     private final DocumentFiles files;
     private final HeapGuard guard = HeapGuard.start();
     private final List<RoutePlan> plans = new ArrayList<>();
@@ -64,7 +64,7 @@ final class RouteCompiler {
             CompilerPorts ports,
             AuthenticationState authentication) {
         this.document = document;
-        this.cached = new CachedPaths(document);
+
         this.upstreams = upstreams;
         this.files = ports.files();
         this.chain = new FilterChain(document, ports, authentication);
@@ -125,7 +125,7 @@ final class RouteCompiler {
         WeightedTargets targets = targets(route.action());
         FieldEdits response = chain.response(route.policies(), route.response());
         Action action = typed(route.action(), response);
-        RouteRules rules = RouteRules.of(route, chain.policies(route.policies()), cached);
+        RouteRules rules = RouteRules.of(route, chain.policies(route.policies()));
         Filter[] filters =
                 chain.filters(route.policies(), route.name(), route.match().hosts(), targets.upstreams(), rules);
         plans.add(new RoutePlan(
@@ -249,7 +249,7 @@ final class RouteCompiler {
     private RouteRules rules(Api api, Api.Version version, List<String> policies, List<String> behind) {
         List<Policy> all = new ArrayList<>(chain.policies(policies));
         all.addAll(chain.policies(behind));
-        return RouteRules.of(api, version, all, cached);
+        return RouteRules.of(api, version, all);
     }
 
     private RoutePlan own(Api api, Api.Version version) {

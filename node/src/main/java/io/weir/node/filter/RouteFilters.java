@@ -2,6 +2,8 @@ package io.weir.node.filter;
 
 import io.weir.node.filter.adapt.AdaptedVersion;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.policy.api.RouteRules;
+import io.weir.policy.api.Stage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +26,12 @@ record RouteFilters(
         RouteRules rules,
         Optional<AdaptedVersion> adapted,
         List<String> behind) {
-    List<String> shaping() {
-        return behind.isEmpty()
+
+    List<String> policiesAt(Stage stage) {
+        if (stage == Stage.BACKEND_TRANSFORM) {
+            return behind;
+        }
+        return behind.isEmpty() || stage.compareTo(Stage.REWRITE) < 0
                 ? policies
                 : Stream.concat(policies.stream(), behind.stream()).toList();
     }

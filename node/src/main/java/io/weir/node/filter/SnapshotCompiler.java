@@ -10,9 +10,9 @@ import io.weir.node.decide.tls.NameTable;
 import io.weir.node.filter.auth.AuthenticationState;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Snapshot;
-import io.weir.node.state.Stager;
 import io.weir.node.state.TcpPlan;
 import io.weir.node.state.UpstreamPlan;
+import io.weir.policy.api.StagingException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -36,13 +36,13 @@ public final class SnapshotCompiler {
     /**
      * @param document has passed validation: all references lead somewhere. A host that cannot be resolved now is no
      *     error: its endpoint is left unresolved, and connecting to it fails
-     * @throws Stager.StagingException when something outside the document that it refers to cannot be used
+     * @throws StagingException when something outside the document that it refers to cannot be used
      */
     public Snapshot compile(long revision, String documentHash, GatewayDocument document) {
         try {
             return compiled(revision, documentHash, document);
         } catch (HeapFullException e) {
-            throw new Stager.StagingException(e.reason());
+            throw new StagingException(e.reason());
         }
     }
 

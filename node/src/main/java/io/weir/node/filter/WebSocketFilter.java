@@ -2,8 +2,8 @@ package io.weir.node.filter;
 
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.state.CoreContext;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 
 /** Refuses WebSockets, or says how long they may last. */

@@ -11,7 +11,7 @@ public interface BackendTls {
         /**
          * Null when the upstream is spoken to in plain text.
          *
-         * @throws Stager.StagingException when what its settings refer to cannot be used, with the reason
+         * @throws StagingException when what its settings refer to cannot be used, with the reason
          */
         @Nullable
         BackendTls of(Upstream upstream, Endpoint endpoint);

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.policy.api.FilterContext;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

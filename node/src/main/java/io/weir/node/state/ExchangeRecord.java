@@ -1,6 +1,9 @@
 package io.weir.node.state;
 
-import io.weir.node.decide.auth.DenialReason;
+import io.weir.policy.api.ClientTls;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;

@@ -7,6 +7,7 @@ import io.weir.config.model.Upstream;
 import io.weir.config.model.UpstreamLimits;
 import io.weir.config.model.UpstreamProtocol;
 import io.weir.config.model.UpstreamTimeouts;
+import io.weir.policy.api.PeerBook;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

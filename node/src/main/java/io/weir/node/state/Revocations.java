@@ -1,5 +1,7 @@
 package io.weir.node.state;
 
+import io.weir.policy.api.Tenure;
+
 /**
  * What was revoked before its time, the same on all nodes. Thread-safe, never blocks; a look-up allocates nothing. While
  * {@link #version} stays, no answer changes from false to true: caches of verified credentials remember the version and
@@ -46,5 +48,20 @@ public interface Revocations {
     /** Whether something may be revoked that is not known here: then no credential is good. */
     default Freshness freshness() {
         return Freshness.LASTING;
+    }
+
+    /** Until that is revoked. */
+    default Tenure tenure(Kind kind, String value) {
+        return new Tenure() {
+            @Override
+            public boolean isRevoked() {
+                return Revocations.this.isRevoked(kind, value);
+            }
+
+            @Override
+            public long version() {
+                return Revocations.this.version();
+            }
+        };
     }
 }

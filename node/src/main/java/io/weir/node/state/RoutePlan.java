@@ -4,6 +4,8 @@ import io.weir.config.model.Action;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Rewrite;
 import io.weir.config.model.UpstreamTimeouts;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 

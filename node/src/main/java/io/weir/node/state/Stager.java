@@ -21,13 +21,4 @@ public interface Stager {
         /** Gives back what was bound. */
         void discard();
     }
-
-    /** Why a revision cannot be staged on this node, e.g. a port in use. */
-    final class StagingException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        public StagingException(String message) {
-            super(message);
-        }
-    }
 }

@@ -1,11 +1,11 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.decide.auth.DenialReason;
-import io.weir.node.state.ClientTls;
-import io.weir.node.state.ConsumerPlan;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
+import io.weir.policy.api.ClientTls;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;

@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.state.Caches;
+import io.weir.policy.api.Caches;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.state.ConnectionRefusal;
-import io.weir.node.state.ConsumerPlan;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.Recorder;
@@ -12,6 +11,7 @@ import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TlsHandshake;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.telemetry.Tally.Series;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.RequestHead;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.weir.node.telemetry;
 
 import io.netty.util.collection.LongObjectHashMap;
-import io.weir.node.state.ConsumerPlan;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.RequestHead;
 import java.util.HashMap;
 import java.util.Map;

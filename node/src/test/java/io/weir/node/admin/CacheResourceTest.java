@@ -3,8 +3,8 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.state.Purge;
 import io.weir.node.state.Spread;
+import io.weir.policy.api.Purge;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,9 +1,9 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.Caches;
-import io.weir.node.state.Purge;
 import io.weir.node.state.PurgeDesk;
 import io.weir.node.state.Spread;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.Purge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import io.weir.config.formation.Profile;
 import io.weir.config.formation.Transport;
 import io.weir.config.model.HostPort;
 import io.weir.node.control.membership.Membership;
-import io.weir.node.testkit.Await;
+import io.weir.policy.api.testkit.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -3,9 +3,9 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Logged;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

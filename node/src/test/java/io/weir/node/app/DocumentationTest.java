@@ -3,8 +3,8 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Check;
-import io.weir.node.filter.validate.ContractFiles;
-import io.weir.node.state.DocumentFiles;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.validate.ContractFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -166,7 +166,9 @@ class DocumentationTest {
 
     private static List<Path> files(String part, String end) {
         List<Path> files = new ArrayList<>();
-        for (String folder : new String[] {"protocols/src", "cluster-config/src", "node/src", "docs"}) {
+        for (String folder :
+                new String[] {"protocols/src", "cluster-config/src", "policy-api/src", "policies", "node/src", "docs"
+                }) {
             try (Stream<Path> all = Files.walk(ROOT.resolve(folder))) {
                 all.filter(path -> path.toString().endsWith(end))
                         .filter(path -> path.toString().contains(part))

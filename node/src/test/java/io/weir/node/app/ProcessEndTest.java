@@ -2,9 +2,9 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.Stubborn;
+import io.weir.policy.api.testkit.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -3,9 +3,9 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Admissions;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.ProcessCluster;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Answer;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Hammer;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.KeepAliveClient;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.ProcessCluster;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

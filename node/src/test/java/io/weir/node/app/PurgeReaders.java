@@ -1,11 +1,11 @@
 package io.weir.node.app;
 
 import io.weir.node.app.PurgePromises.State;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.ProcessCluster;
 import io.weir.node.testkit.VersionedOrigin;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.control.replay.ClusterReplays;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.SignedText;
@@ -12,6 +11,7 @@ import io.weir.node.testkit.Signers;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

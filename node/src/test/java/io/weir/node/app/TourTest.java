@@ -2,10 +2,10 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.JvmChild;
 import io.weir.node.testkit.Ports;
 import io.weir.node.testkit.Tour;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

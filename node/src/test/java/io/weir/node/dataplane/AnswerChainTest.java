@@ -2,9 +2,6 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.AnswerTranslation;
-import io.weir.node.state.Filter;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.NoLeaks;
@@ -12,6 +9,9 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;

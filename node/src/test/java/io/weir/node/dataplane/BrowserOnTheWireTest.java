@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.state.TicketKeys;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.GrpcBackend;
 import io.weir.node.testkit.RawCalls;
@@ -15,6 +14,7 @@ import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.FrameWire;
 import io.weir.node.testkit.FrameWire.Frame;
@@ -11,6 +10,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -2,13 +2,13 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.LiveAnswer;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.LiveAnswer;
+import io.weir.policy.api.testkit.Await;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

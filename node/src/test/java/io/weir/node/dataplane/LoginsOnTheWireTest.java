@@ -7,7 +7,6 @@ import io.weir.node.filter.CompilerPorts;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Sealing;
-import io.weir.node.state.Stager;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
@@ -17,6 +16,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.StagingException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -386,7 +386,7 @@ class LoginsOnTheWireTest {
         UnaryOperator<CompilerPorts> ports = FakePorts.asking(
                 new OutboundCalls(), ref -> new byte[] {'s'}, Sealing.IMPOSSIBLE, revocations, workers);
         assertThatThrownBy(() -> TestGateway.start(ports, document("")).close())
-                .isInstanceOf(Stager.StagingException.class)
+                .isInstanceOf(StagingException.class)
                 .hasMessageContaining("weir.cluster.secret-file");
     }
 }

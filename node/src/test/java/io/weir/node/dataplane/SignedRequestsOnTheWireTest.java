@@ -3,7 +3,6 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.SignedText;
@@ -12,6 +11,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.Transport;
 import io.weir.node.dataplane.accept.ListenerSet;
-import io.weir.node.state.Stager.StagingException;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.StagingException;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

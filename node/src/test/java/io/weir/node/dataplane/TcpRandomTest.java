@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.Transport;
 import io.weir.node.state.TcpEnd;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.EndedTcp;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.testkit.Await;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,10 +2,8 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.auth.DenialReason;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.Revocations;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EndedExchange;
 import io.weir.node.testkit.FakePorts;
@@ -15,6 +13,8 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.TestIssuer;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.testkit.Await;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

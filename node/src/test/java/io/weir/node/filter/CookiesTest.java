@@ -3,6 +3,7 @@ package io.weir.node.filter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.TestHead;
+import io.weir.protocol.http.value.Cookies;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

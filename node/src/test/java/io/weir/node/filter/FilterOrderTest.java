@@ -8,9 +8,9 @@ import io.weir.config.model.Route;
 import io.weir.config.parse.DocumentReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.state.EndpointStatuses;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.RouteMatch;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +28,7 @@ class FilterOrderTest {
               - { name: security-headers, security-headers: {} }
               - { name: compress, compress: {} }
               - { name: headers, headers: { response: { remove: [Server] } } }
-              - { name: transcode, transcode: { descriptors: "file:src/test/resources/grpc/library.pb", services: [weir.test.Library] } }
+              - { name: transcode, transcode: { descriptors: "file:../policies/grpc/src/test/resources/grpc/library.pb", services: [weir.test.Library] } }
               - { name: rewrite, rewrite: { request: { method: POST } } }
               - { name: transform, transform: { request: { accept: [application/xml] } } }
               - { name: cache, cache: {} }
@@ -79,7 +79,7 @@ class FilterOrderTest {
         assertThat(read.policies())
                 .extracting(PolicyKind::of)
                 .as("every kind is in the configuration above")
-                .containsAll(PolicyKind.ALL);
+                .containsAll(PolicyKind.all());
         List<String> policies = read.policies().stream().map(Policy::name).toList();
         Route first = read.routes().get(0);
         // No configuration may have all of them on one route; the order holds for each that has some.

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
-import io.weir.node.state.ConsumerPlan;
-import io.weir.node.state.Filter.Outcome;
-import io.weir.node.state.Identity;
 import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.QuietExchange;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.Filter.Outcome;
+import io.weir.policy.api.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Sticky;
-import io.weir.node.state.Filter.Outcome;
 import io.weir.node.state.SessionDesk;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestUpstream;
+import io.weir.policy.api.Filter.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

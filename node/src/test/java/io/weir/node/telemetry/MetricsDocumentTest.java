@@ -2,10 +2,7 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.auth.DenialReason;
-import io.weir.node.state.Caches;
 import io.weir.node.state.ConnectionRefusal;
-import io.weir.node.state.ConsumerPlan;
 import io.weir.node.state.EndpointStatuses;
 import io.weir.node.state.LimitCounters;
 import io.weir.node.state.OrderCounters;
@@ -14,6 +11,9 @@ import io.weir.node.state.Recorder;
 import io.weir.node.state.TcpEnd;
 import io.weir.node.state.TcpMeter;
 import io.weir.node.state.TlsHandshake;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
 import io.weir.protocol.grpc.GrpcCode;
 import java.io.IOException;
 import java.nio.file.Files;

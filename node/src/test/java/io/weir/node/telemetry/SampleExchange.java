@@ -2,14 +2,14 @@ package io.weir.node.telemetry;
 
 import io.weir.config.model.Action;
 import io.weir.config.model.FieldEdits;
-import io.weir.node.decide.auth.DenialReason;
-import io.weir.node.state.ConsumerPlan;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.state.Filter;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.WeightedTargets;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.Filter;
 import io.weir.protocol.grpc.GrpcCode;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.ConsumerPlan;
 import io.weir.node.state.VersionCallers.Caller;
 import io.weir.node.state.VersionCallers.Kind;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.Method;
 import java.time.Duration;
 import java.time.Instant;

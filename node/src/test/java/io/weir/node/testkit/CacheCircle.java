@@ -1,11 +1,11 @@
 package io.weir.node.testkit;
 
 import io.weir.node.dataplane.tls.PeerTls;
-import io.weir.node.decide.balance.Rendezvous;
-import io.weir.node.filter.cache.CacheStores;
-import io.weir.node.filter.cache.PeerDoor;
-import io.weir.node.state.PeerBook;
 import io.weir.node.state.PeerPlan;
+import io.weir.policy.api.PeerBook;
+import io.weir.policy.cache.CacheStores;
+import io.weir.policy.cache.PeerDoor;
+import io.weir.protocol.hash.Rendezvous;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;

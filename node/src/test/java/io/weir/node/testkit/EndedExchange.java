@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.decide.auth.DenialReason;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.policy.api.DenialReason;
 import io.weir.protocol.grpc.GrpcCode;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

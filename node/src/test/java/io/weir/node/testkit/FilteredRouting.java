@@ -1,9 +1,9 @@
 package io.weir.node.testkit;
 
-import io.weir.node.state.Filter;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.RequestHead;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

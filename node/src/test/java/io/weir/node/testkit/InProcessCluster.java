@@ -7,6 +7,7 @@ import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.Profile;
 import io.weir.config.formation.Transport;
 import io.weir.config.model.HostPort;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,10 @@
 package io.weir.node.testkit;
 
-import io.weir.node.state.Filter;
-import io.weir.node.state.Identity;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.state.RoutePlan;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.RouteMatch;
+import io.weir.policy.api.testkit.StubContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;

@@ -1,19 +1,20 @@
 package io.weir.node.testkit;
 
 import java.io.IOException;
-import java.lang.reflect.Method;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A page of docs that says by which tests each rule of an RFC is held. Its first table has a line a rule; what is quoted there is a row
  * of a table of tests, or {@code Class.method}.
  */
 public record RulesPage(Path file) {
+    private static final List<Path> SOURCES = sources();
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
     private static final Pattern TEST = Pattern.compile("[A-Z][A-Za-z0-9]+Test\\.[a-z][A-Za-z0-9]+");
 
@@ -42,18 +43,27 @@ public record RulesPage(Path file) {
         return quoted(Files.readString(file)).stream().filter(RulesPage::isTest).toList();
     }
 
-    /** @param packages in which it may be, below the node's */
-    public static boolean exists(String test, List<String> packages) {
-        String name = test.substring(0, test.indexOf('.'));
-        String method = test.substring(test.indexOf('.') + 1);
-        return packages.stream().anyMatch(room -> {
-            try {
-                Method[] all =
-                        Class.forName("io.weir.node." + room + "." + name).getDeclaredMethods();
-                return Arrays.stream(all).anyMatch(one -> one.getName().equals(method));
-            } catch (ClassNotFoundException elsewhere) {
-                return false;
+    /** Whether a module has the test {@code Class.method}. */
+    public static boolean exists(String test) throws IOException {
+        String[] parts = test.split("\\.", 2);
+        for (Path source : SOURCES) {
+            if (source.endsWith(parts[0] + ".java") && Files.readString(source).contains(" void " + parts[1] + "(")) {
+                return true;
             }
-        });
+        }
+        return false;
+    }
+
+    private static List<Path> sources() {
+        try (Stream<Path> files = Files.walk(Path.of("../policies"));
+                Stream<Path> own = Files.walk(Path.of("src/test"));
+                Stream<Path> protocols = Files.walk(Path.of("../protocols/src/test"))) {
+            return Stream.of(files, own, protocols)
+                    .flatMap(all -> all)
+                    .filter(file -> file.toString().endsWith("Test.java"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -2,10 +2,10 @@ package io.weir.node.control.cache;
 
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.state.BackendTls;
-import io.weir.node.state.Caches;
 import io.weir.node.state.EndpointStatuses;
-import io.weir.node.state.PeerBook;
 import io.weir.node.state.PeerPlan;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.PeerBook;
 import io.weir.protocol.cluster.PeerMessage;
 import io.weir.protocol.cluster.PeerMessage.Changed;
 import io.weir.protocol.cluster.PeerMessage.There;

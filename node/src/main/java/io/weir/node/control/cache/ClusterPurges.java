@@ -1,10 +1,10 @@
 package io.weir.node.control.cache;
 
 import io.weir.node.control.shared.SharedEntries;
-import io.weir.node.state.Caches;
-import io.weir.node.state.Purge;
 import io.weir.node.state.PurgeDesk;
 import io.weir.node.state.Spread;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.Purge;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;

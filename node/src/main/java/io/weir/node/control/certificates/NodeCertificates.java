@@ -8,7 +8,7 @@ import io.weir.node.decide.certificate.Expiry;
 import io.weir.node.decide.certificate.Validity;
 import io.weir.node.state.CertificateMaterial;
 import io.weir.node.state.Certificates;
-import io.weir.node.state.Stager.StagingException;
+import io.weir.policy.api.StagingException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -10,6 +10,7 @@ import io.weir.config.size.HeapFullException;
 import io.weir.config.size.MemoryNeed;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.Stager;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigAgentMessage.Chunk;
 import io.weir.protocol.cluster.ConfigMark;
@@ -181,7 +182,7 @@ final class AgentWork {
         GatewayDocument document = read(mark, text);
         MemoryNeed need = MemoryNeed.of(document, text.length());
         need.refusal(liveNeed, heapBytes).ifPresent(reason -> {
-            throw new Stager.StagingException(reason);
+            throw new StagingException(reason);
         });
         return stager.stage(mark.number(), mark.hash(), document, decided)
                 .thenApply(staged -> new Held(mark, new Configuration(text, document), need, staged));
@@ -192,7 +193,7 @@ final class AgentWork {
             return board.proposed(mark.hash())
                     .orElseGet(() -> read(text, "revision " + mark.number()).orThrow());
         } catch (HeapFullException e) {
-            throw new Stager.StagingException(e.reason());
+            throw new StagingException(e.reason());
         }
     }
 

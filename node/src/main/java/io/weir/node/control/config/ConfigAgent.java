@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import io.weir.node.control.config.AgentCommand.Surroundings;
 import io.weir.node.control.config.AgentWork.Held;
-import io.weir.node.state.Stager.StagingException;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigAgentMessage.OfWriter;
 import io.weir.protocol.cluster.ConfigMark;

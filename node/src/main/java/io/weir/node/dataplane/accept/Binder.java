@@ -22,7 +22,7 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.tls.TlsFront;
 import io.weir.node.state.ConnectionRefusal;
 import io.weir.node.state.Recorder;
-import io.weir.node.state.Stager.StagingException;
+import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -49,7 +49,7 @@ public final class ListenerSet {
         void discard();
     }
 
-    /** @throws io.weir.node.state.Stager.StagingException when a socket cannot be opened or a certificate not be
+    /** @throws io.weir.policy.api.StagingException when a socket cannot be opened or a certificate not be
      *     used; none is left open then */
     public synchronized Staged stage(List<Listener> wanted) {
         Map<String, @Nullable TlsFront> fronts = new LinkedHashMap<>();

@@ -2,8 +2,8 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Action;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.state.RoutePlan;
+import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;

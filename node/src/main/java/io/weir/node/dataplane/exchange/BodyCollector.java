@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.state.HeapRoom;
+import io.weir.policy.api.support.HeapRoom;
 import org.jspecify.annotations.Nullable;
 
 /**

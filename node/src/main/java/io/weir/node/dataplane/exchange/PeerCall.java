@@ -7,8 +7,8 @@ import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.ConnectionTaker;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
-import io.weir.node.state.PeerAnswer;
 import io.weir.node.state.PeerPlan;
+import io.weir.policy.api.PeerAnswer;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBytes;
-import io.weir.node.state.RequestIdHeader;
-import io.weir.node.state.UpstreamRequest;
+import io.weir.policy.api.RequestIdHeader;
+import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;

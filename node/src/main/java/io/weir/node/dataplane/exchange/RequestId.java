@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
-import io.weir.node.state.RequestIdHeader;
+import io.weir.policy.api.RequestIdHeader;
 import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.ParsedRequest;

@@ -1,11 +1,11 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.filter.coding.PlainAnswer;
-import io.weir.node.state.AnswerTranslation;
-import io.weir.node.state.AnswerWatch;
-import io.weir.node.state.ClientResponse;
-import io.weir.node.state.LiveAnswer;
-import io.weir.node.state.ServedAnswer;
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.AnswerWatch;
+import io.weir.policy.api.ClientResponse;
+import io.weir.policy.api.LiveAnswer;
+import io.weir.policy.api.ServedAnswer;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import java.nio.charset.StandardCharsets;

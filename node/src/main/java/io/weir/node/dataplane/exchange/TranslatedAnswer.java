@@ -7,7 +7,7 @@ import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
-import io.weir.node.state.AnswerTranslation;
+import io.weir.policy.api.AnswerTranslation;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.node.state.RequestTranslation;
+import io.weir.policy.api.RequestTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.state.AnswerTranslation;
-import io.weir.node.state.BodyTranslation;
-import io.weir.node.state.RequestTranslation;
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.BodyTranslation;
+import io.weir.policy.api.RequestTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,8 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.state.AnswerWatch;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.AnswerWatch;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.weir.config.model.Upstream;
 import io.weir.config.model.UpstreamProtocol;
 import io.weir.config.model.UpstreamTls;
 import io.weir.node.state.BackendTls;
-import io.weir.node.state.Stager.StagingException;
+import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;

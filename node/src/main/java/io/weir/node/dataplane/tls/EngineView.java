@@ -2,7 +2,7 @@ package io.weir.node.dataplane.tls;
 
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.internal.tcnative.SSL;
-import io.weir.node.state.ClientTls;
+import io.weir.policy.api.ClientTls;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;

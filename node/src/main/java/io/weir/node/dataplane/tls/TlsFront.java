@@ -6,7 +6,7 @@ import io.weir.config.model.ListenerTls;
 import io.weir.node.decide.tls.CertificateTable;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.state.CertificateMaterial;
-import io.weir.node.state.Stager.StagingException;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

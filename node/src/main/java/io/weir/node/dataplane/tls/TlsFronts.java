@@ -26,7 +26,7 @@ public final class TlsFronts {
     /**
      * Null for a listener without TLS. Blocks while files are read.
      *
-     * @throws io.weir.node.state.Stager.StagingException when a certificate or file cannot be used
+     * @throws io.weir.policy.api.StagingException when a certificate or file cannot be used
      */
     public @Nullable TlsFront stage(Listener listener) {
         return listener.tls()

@@ -1,5 +1,6 @@
 package io.weir.node.decide.auth;
 
+import io.weir.policy.api.support.Claims;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

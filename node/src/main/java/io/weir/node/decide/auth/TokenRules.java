@@ -2,6 +2,7 @@ package io.weir.node.decide.auth;
 
 import io.weir.node.decide.auth.TokenVerdict.Bad;
 import io.weir.node.decide.auth.TokenVerdict.Flaw;
+import io.weir.policy.api.support.Claims;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.weir.node.decide.auth;
 
+import io.weir.policy.api.DenialReason;
+
 /** What {@link TokenRules} say about a token. */
 public sealed interface TokenVerdict {
     /**
@@ -15,7 +17,7 @@ public sealed interface TokenVerdict {
     /** It is never going to be good. */
     record Bad(Flaw flaw) implements TokenVerdict {
         public DenialReason reason() {
-            return DenialReason.of(flaw);
+            return reasonOf(flaw);
         }
     }
 
@@ -28,5 +30,15 @@ public sealed interface TokenVerdict {
         ENDLESS,
         /** A time that is no number. */
         TIME
+    }
+
+    private static DenialReason reasonOf(Flaw flaw) {
+        return switch (flaw) {
+            case TYPE -> DenialReason.TOKEN_TYPE;
+            case ISSUER -> DenialReason.TOKEN_ISSUER;
+            case AUDIENCE -> DenialReason.TOKEN_AUDIENCE;
+            case CLAIM -> DenialReason.TOKEN_CLAIM;
+            case ENDLESS, TIME -> DenialReason.TOKEN_TIMES;
+        };
     }
 }

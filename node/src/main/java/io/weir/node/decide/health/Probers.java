@@ -1,6 +1,6 @@
 package io.weir.node.decide.health;
 
-import io.weir.node.decide.balance.Rendezvous;
+import io.weir.protocol.hash.Rendezvous;
 import java.util.Collection;
 import java.util.List;
 

@@ -1,9 +1,11 @@
 package io.weir.node.decide.route;
 
 import io.weir.config.model.Match;
+import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.weir.node.decide.route;
 
+import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.RequestHead;
 
 /** Chooses among the routes of one path, or finds that none of them takes the request. */

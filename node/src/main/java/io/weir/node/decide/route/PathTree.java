@@ -1,5 +1,6 @@
 package io.weir.node.decide.route;
 
+import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;

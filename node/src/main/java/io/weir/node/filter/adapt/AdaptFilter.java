@@ -5,14 +5,14 @@ import io.weir.config.adapt.JsonBody;
 import io.weir.config.adapt.Message;
 import io.weir.config.adapt.NotAdaptable;
 import io.weir.config.adapt.Operation;
+import io.weir.config.json.JsonEncoding;
+import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;
 import io.weir.config.model.BodyFormat;
-import io.weir.node.filter.coding.CodedFields;
-import io.weir.node.filter.validate.JsonEncoding;
-import io.weir.node.filter.validate.JsonText;
-import io.weir.node.filter.work.BoundedWork;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.support.ContentEncoding;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -80,7 +80,7 @@ final class AdaptFilter implements Filter {
         if (type == null || !type.isJsonText() || !JsonEncoding.isKnown(type.charset())) {
             return unread(exchange, asked);
         }
-        if (CodedFields.isCoded(exchange)) {
+        if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
             return deny(exchange, ENCODED);
         }

@@ -1,15 +1,15 @@
 package io.weir.node.filter.adapt;
 
 import io.weir.config.adapt.AdaptationChain;
+import io.weir.config.json.JsonLimits;
 import io.weir.config.model.Adaptation;
 import io.weir.config.model.Api;
-import io.weir.config.model.Validation.JsonLimits;
 import io.weir.config.parse.ExampleFile;
 import io.weir.config.parse.Mistake;
-import io.weir.node.filter.work.BoundedWork;
-import io.weir.node.state.DocumentFiles;
-import io.weir.node.state.Filter;
-import io.weir.node.state.Stager.StagingException;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.FieldName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -37,7 +37,7 @@ public record AdaptedVersion(
 
     /**
      * @param version one of the api's, an adaptation
-     * @throws io.weir.node.state.Stager.StagingException when an example in a file does not hold
+     * @throws io.weir.policy.api.StagingException when an example in a file does not hold
      */
     public static AdaptedVersion of(Api api, Api.Version version, DocumentFiles files) {
         ProvedFiles.prove(version, files);

@@ -1,12 +1,12 @@
 package io.weir.node.filter.adapt;
 
 import io.weir.config.model.Api;
-import io.weir.node.decide.route.QueryBytes;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

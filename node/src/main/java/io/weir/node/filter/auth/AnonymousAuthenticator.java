@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.FilterContext;
 
 /** Lets in whoever has no credential; that nobody comes this far with a wrong one is {@link Examination}'s work. */
 final class AnonymousAuthenticator implements Authenticator {

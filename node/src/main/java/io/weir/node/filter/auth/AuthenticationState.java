@@ -2,8 +2,8 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Guessing;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.work.BoundedWork;
 import io.weir.node.state.Limiters;
+import io.weir.policy.api.BoundedWork;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

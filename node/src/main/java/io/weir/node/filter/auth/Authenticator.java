@@ -1,8 +1,8 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.decide.auth.DenialReason;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.Identity;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
 import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.weir.node.filter.auth;
 
 import io.weir.node.decide.auth.AccessDecision;
-import io.weir.node.decide.auth.DenialReason;
 import io.weir.node.decide.auth.Truth;
-import io.weir.node.state.ConsumerPlan;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.Identity;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import java.util.Optional;

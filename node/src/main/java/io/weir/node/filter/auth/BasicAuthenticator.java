@@ -4,9 +4,9 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.PasswordHash;
 import io.weir.node.decide.auth.BasicCredentials;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.Identity;
-import io.weir.node.state.Stager;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -76,14 +76,14 @@ final class BasicAuthenticator implements Authenticator {
                     line.substring(name.length()).replaceFirst("^:", "").strip();
             PasswordHash hash = PasswordHash.parse(hashText).orElse(null);
             if (name.isEmpty() || hash == null) {
-                throw new Stager.StagingException(file + ", line " + number
+                throw new StagingException(file + ", line " + number
                         + ": is no user name with a hash of a kind that is taken (expected a line of htpasswd -B)");
             }
             Identity identity = parts.consumers().find(name) == null
                     ? parts.consumers().undeclared(name, METHOD)
                     : parts.consumers().named(name, METHOD);
             if (!add(name, new Login(hashText, hash, new Result.Known(identity)))) {
-                throw new Stager.StagingException(
+                throw new StagingException(
                         file + ", line " + number + ": the user \"" + name + "\" has a password already");
             }
         }

@@ -2,13 +2,13 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Consumer;
 import io.weir.node.decide.auth.KeyIndex;
-import io.weir.node.decide.route.QueryBytes;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.state.ConsumerPlan;
-import io.weir.node.state.Identity;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Tenure;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Tenure;
 import io.weir.protocol.hash.Sha256;
+import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestException;
 import java.security.MessageDigest;
@@ -80,7 +80,8 @@ public final class Consumers {
     }
 
     private static Key key(Consumer.ApiKey key, Identity owner, Revocations revocations) {
-        Tenure tenure = Tenure.of(revocations, Revocations.Kind.API_KEY, key.sha256())
+        Tenure tenure = revocations
+                .tenure(Revocations.Kind.API_KEY, key.sha256())
                 .until(key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE));
         return new Key(
                 key.sha256(),
@@ -90,7 +91,7 @@ public final class Consumers {
     }
 
     private Identity identity(ConsumerPlan plan, String method) {
-        Tenure tenure = Tenure.of(revocations, Revocations.Kind.CONSUMER, plan.name());
+        Tenure tenure = revocations.tenure(Revocations.Kind.CONSUMER, plan.name());
         return new Identity(plan, method, Set.of(), Map.of(), IdentityFields.lines(plan), tenure);
     }
 

@@ -1,10 +1,10 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.decide.auth.DenialReason;
 import io.weir.node.decide.auth.Need;
 import io.weir.node.decide.auth.Need.Standing;
-import io.weir.node.state.Filter.Outcome;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.Filter.Outcome;
+import io.weir.policy.api.FilterContext;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

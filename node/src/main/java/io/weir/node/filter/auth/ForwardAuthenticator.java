@@ -1,13 +1,13 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.FieldTexts;
 import io.weir.node.filter.auth.token.TrustedCalls;
-import io.weir.node.state.FilterContext;
 import io.weir.node.state.HttpCalls;
-import io.weir.node.state.Identity;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.FieldTexts;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

@@ -2,8 +2,8 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.IdentityTemplate.Part;
-import io.weir.node.decide.auth.FieldTexts;
-import io.weir.node.state.Identity;
+import io.weir.policy.api.Identity;
+import io.weir.protocol.http.value.FieldTexts;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.filter.Cookies;
 import io.weir.node.filter.auth.token.SessionToken;
 import io.weir.node.filter.auth.token.Sessions;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

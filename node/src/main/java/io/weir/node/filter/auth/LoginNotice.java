@@ -1,6 +1,6 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 

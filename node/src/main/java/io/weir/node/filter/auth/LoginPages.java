@@ -1,19 +1,19 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.decide.route.QueryBytes;
-import io.weir.node.filter.Cookies;
 import io.weir.node.filter.auth.token.Logins;
 import io.weir.node.filter.auth.token.Logins.Ended;
 import io.weir.node.filter.auth.token.SessionToken;
-import io.weir.node.state.Filter.Outcome;
-import io.weir.node.state.FilterContext;
 import io.weir.node.state.Replays;
+import io.weir.policy.api.Filter.Outcome;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
+import io.weir.protocol.http.value.QueryBytes;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,15 +1,15 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.filter.Cookies;
 import io.weir.node.filter.auth.token.Logins;
 import io.weir.node.filter.auth.token.SessionToken;
-import io.weir.node.state.ConsumerPlan;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.Identity;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Tenure;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Tenure;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
 import org.jspecify.annotations.Nullable;
 
 /**

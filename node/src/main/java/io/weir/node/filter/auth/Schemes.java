@@ -1,9 +1,9 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.decide.route.QueryBytes;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.QueryBytes;
 
 /** Reads {@code SCHEME SP+ credentials} (RFC 9110 §11.4); tabs are taken for spaces, as lenient backends do. */
 final class Schemes {

@@ -4,11 +4,11 @@ import io.weir.config.model.Consumer;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.model.SignatureKey;
 import io.weir.node.filter.auth.signature.VerificationKey;
-import io.weir.node.state.Identity;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
-import io.weir.node.state.Stager.StagingException;
-import io.weir.node.state.Tenure;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.StagingException;
+import io.weir.policy.api.Tenure;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +60,8 @@ final class SignatureKeys {
     }
 
     private Tenure tenure(SignatureKey key) {
-        return Tenure.of(revocations, Revocations.Kind.SIGNATURE_KEY, key.id())
+        return revocations
+                .tenure(Revocations.Kind.SIGNATURE_KEY, key.id())
                 .until(millis(key.expires(), Long.MAX_VALUE));
     }
 

@@ -1,13 +1,13 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.DenialReason;
 import io.weir.node.filter.auth.token.TokenJudge;
 import io.weir.node.filter.auth.token.VerifiedToken;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.Identity;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Tenure;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Tenure;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.RequestHead;
 import java.util.Arrays;

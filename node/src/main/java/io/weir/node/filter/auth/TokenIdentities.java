@@ -1,12 +1,12 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.ClaimMapping;
-import io.weir.node.decide.auth.Claims;
-import io.weir.node.decide.auth.DenialReason;
-import io.weir.node.state.ConsumerPlan;
-import io.weir.node.state.Identity;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Tenure;
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.Tenure;
+import io.weir.policy.api.support.Claims;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -82,9 +82,9 @@ final class TokenIdentities {
     }
 
     private Tenure tenure(Map<String, Object> claims, String consumer) {
-        Tenure tenure = Tenure.of(revocations, Revocations.Kind.CONSUMER, consumer);
+        Tenure tenure = revocations.tenure(Revocations.Kind.CONSUMER, consumer);
         String id = Claims.text(claims, "jti");
-        return id.isEmpty() ? tenure : tenure.and(Tenure.of(revocations, Revocations.Kind.TOKEN, id));
+        return id.isEmpty() ? tenure : tenure.and(revocations.tenure(Revocations.Kind.TOKEN, id));
     }
 
     private Identity identity(Map<String, Object> claims, String subject, @Nullable ConsumerPlan declared) {

@@ -2,12 +2,12 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential.Place;
 import io.weir.config.model.Credential.TokenPlace;
-import io.weir.node.decide.route.QueryBytes;
-import io.weir.node.filter.Cookies;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
+import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

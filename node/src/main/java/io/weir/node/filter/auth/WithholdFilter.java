@@ -2,8 +2,8 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.weir.node.filter.coding;
 
 import io.weir.config.model.ContentCoding;
-import io.weir.node.state.AnswerTranslation;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.Locale;

@@ -2,9 +2,10 @@ package io.weir.node.filter.coding;
 
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.ContentCoding;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.RequestTranslation;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.RequestTranslation;
+import io.weir.policy.api.support.ContentEncoding;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 public final class DecompressFilter implements Filter {
     private static final Problem UNKNOWN = Problem.of(415, "unsupported-media-type", "Unsupported content encoding");
     private static final List<FieldName> OF_CODED_BYTES = List.of(
-            CodedFields.CONTENT_ENCODING,
+            ContentEncoding.HEADER,
             FieldName.of("content-digest"),
             FieldName.of("repr-digest"),
             FieldName.of("content-md5"),
@@ -33,7 +34,7 @@ public final class DecompressFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        String coded = CodedFields.of(exchange);
+        String coded = ContentEncoding.of(exchange);
         if (coded == null || exchange.body().length() == 0 || exchange.isWebSocket()) {
             return Outcome.CONTINUE;
         }

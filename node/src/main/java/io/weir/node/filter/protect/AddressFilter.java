@@ -3,10 +3,10 @@ package io.weir.node.filter.protect;
 import io.weir.config.model.Protection;
 import io.weir.node.decide.protect.AddressSet;
 import io.weir.node.decide.protect.Network;
-import io.weir.node.state.DocumentFiles;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
-import io.weir.node.state.Stager;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class AddressFilter implements Filter {
 
         private NetworkList() {}
 
-        /** @throws Stager.StagingException with file and line where something is no network */
+        /** @throws StagingException with file and line where something is no network */
         static AddressSet read(List<String> entries, DocumentFiles files) {
             List<Network> networks = new ArrayList<>();
             for (String entry : entries) {
@@ -71,7 +71,7 @@ public final class AddressFilter implements Filter {
         private static Network network(String text, String where) {
             return Network.parse(text).orElseThrow(() -> {
                 String shown = text.length() > 50 ? text.substring(0, 50) + "..." : text;
-                return new Stager.StagingException(where + ": \"" + shown + "\" is no address or network");
+                return new StagingException(where + ": \"" + shown + "\" is no address or network");
             });
         }
     }

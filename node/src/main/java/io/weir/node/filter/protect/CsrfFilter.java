@@ -2,8 +2,8 @@ package io.weir.node.filter.protect;
 
 import io.weir.config.model.BrowserPolicy;
 import io.weir.node.decide.protect.CsrfRules;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 
 /** Turns away what pages of other origins send through their visitors' browsers to change something. */

@@ -1,8 +1,8 @@
 package io.weir.node.filter.protect;
 
 import io.weir.config.model.Protection;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;

@@ -1,7 +1,9 @@
 package io.weir.node.filter.rewrite;
 
 import io.weir.config.model.RewritePolicy.TemplateEdits;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.support.Landing;
+import io.weir.policy.api.support.UnfitValue;
 import io.weir.protocol.http.FieldName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

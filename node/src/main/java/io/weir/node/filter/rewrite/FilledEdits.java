@@ -2,7 +2,10 @@ package io.weir.node.filter.rewrite;
 
 import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.config.model.Template;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.support.FilledTemplate;
+import io.weir.policy.api.support.Landing;
+import io.weir.policy.api.support.UnfitValue;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;

@@ -2,8 +2,10 @@ package io.weir.node.filter.rewrite;
 
 import io.weir.config.model.RewritePolicy.AnswerEdits;
 import io.weir.config.model.RewritePolicy.Statuses;
-import io.weir.node.state.AnswerTranslation;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.support.FilledTemplate;
+import io.weir.policy.api.support.UnfitValue;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import java.util.Map;

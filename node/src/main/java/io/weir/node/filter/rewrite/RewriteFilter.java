@@ -2,12 +2,15 @@ package io.weir.node.filter.rewrite;
 
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.RewritePolicy.RequestEdits;
-import io.weir.node.decide.rewrite.Escapes;
-import io.weir.node.decide.rewrite.QueryEdits;
-import io.weir.node.state.Filter;
-import io.weir.node.state.FilterContext;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.support.Escapes;
+import io.weir.policy.api.support.FilledTemplate;
+import io.weir.policy.api.support.Landing;
+import io.weir.policy.api.support.UnfitValue;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
+import io.weir.protocol.http.value.QueryEdits;
 import java.util.Optional;
 import java.util.Set;
 

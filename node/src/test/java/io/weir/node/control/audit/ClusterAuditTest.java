@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.AuditLog.Event;
 import io.weir.node.state.AuditLog.Noted;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.AuditReport.Entry;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -2,17 +2,17 @@ package io.weir.node.control.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.filter.cache.CacheStores;
-import io.weir.node.filter.cache.PeerDoor;
-import io.weir.node.state.Purge;
 import io.weir.node.state.PurgeDesk.Purged;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.Purge;
+import io.weir.policy.api.testkit.Await;
+import io.weir.policy.cache.CacheStores;
+import io.weir.policy.cache.PeerDoor;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.weir.node.control.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Caches;
-import io.weir.node.state.Purge;
 import io.weir.node.state.PurgeDesk.Purged;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.Purge;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Configuration;
 import io.weir.node.state.ConfigDesk.Outcome;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

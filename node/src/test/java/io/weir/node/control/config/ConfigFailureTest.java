@@ -5,8 +5,8 @@ import static io.weir.node.control.config.ConfigNodes.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.ConfigDesk.Outcome;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.weir.node.control.config;
 
 import io.weir.config.model.GatewayDocument;
 import io.weir.node.state.Stager;
+import io.weir.policy.api.StagingException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;

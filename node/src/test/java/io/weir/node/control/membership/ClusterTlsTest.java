@@ -11,7 +11,7 @@ import io.weir.config.model.HostPort;
 import io.weir.node.app.cert.CertFolder;
 import io.weir.node.app.cert.CertFolder.Leaf;
 import io.weir.node.control.membership.ClusterCredential.Texts;
-import io.weir.node.testkit.Await;
+import io.weir.policy.api.testkit.Await;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -14,7 +14,7 @@ import io.weir.node.control.limit.ClusterLimits;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
-import io.weir.node.testkit.Await;
+import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;

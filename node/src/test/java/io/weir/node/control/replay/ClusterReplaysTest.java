@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.Replays.Mark;
 import io.weir.node.state.Replays.Seen;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.InProcessCluster;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

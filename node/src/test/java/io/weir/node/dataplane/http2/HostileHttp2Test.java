@@ -10,7 +10,6 @@ import static io.weir.node.testkit.Http2Code.REFUSED_STREAM;
 import static io.weir.node.testkit.Http2Code.SETTINGS_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
@@ -19,6 +18,7 @@ import io.weir.node.testkit.Http2Code;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
+import io.weir.policy.api.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.weir.node.dataplane.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.Transport;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.Frame;
@@ -13,6 +12,7 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package io.weir.node.dataplane.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
@@ -11,6 +10,7 @@ import io.weir.node.testkit.Http2Code;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
+import io.weir.policy.api.testkit.Await;
 import java.io.UncheckedIOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -19,8 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code docs/dev/rfc9113.md} says which rule is tested by which row, all of them, and by none that is not there. */
 final class Rfc9113Test {
     private static final RulesPage PAGE = new RulesPage(Path.of("../docs/dev/rfc9113.md"));
-    private static final List<String> PACKAGES =
-            List.of("dataplane.http2", "dataplane", "dataplane.fields", "dataplane.tls");
 
     private static Set<String> rows(int column) throws IOException {
         return PAGE.rules().stream()
@@ -57,9 +55,9 @@ final class Rfc9113Test {
 
     @Test
     void everyTestThatIsNamedIsThere() throws IOException {
-        assertThat(PAGE.tests()).isNotEmpty().allSatisfy(test -> assertThat(RulesPage.exists(test, PACKAGES))
-                .as(test)
-                .isTrue());
+        assertThat(PAGE.tests())
+                .isNotEmpty()
+                .allSatisfy(test -> assertThat(RulesPage.exists(test)).as(test).isTrue());
     }
 
     /** A row is in the section that it says. */

@@ -3,7 +3,6 @@ package io.weir.node.dataplane.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
@@ -14,6 +13,7 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WebSocketBackend;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;

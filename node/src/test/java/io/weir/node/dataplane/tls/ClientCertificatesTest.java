@@ -2,10 +2,8 @@ package io.weir.node.dataplane.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Stager.StagingException;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.state.TlsHandshake;
-import io.weir.node.testkit.Await;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;
@@ -13,6 +11,8 @@ import io.weir.node.testkit.TestCertificate;
 import io.weir.node.testkit.TestCertificates;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
+import io.weir.policy.api.StagingException;
+import io.weir.policy.api.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.auth.TokenVerdict.Bad;
 import io.weir.node.decide.auth.TokenVerdict.Good;
+import io.weir.policy.api.support.Claims;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

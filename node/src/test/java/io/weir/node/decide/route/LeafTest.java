@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Match;
 import io.weir.node.decide.route.PathTree.Leaf;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.RouteMatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

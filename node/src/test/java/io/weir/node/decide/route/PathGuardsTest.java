@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Match;
 import io.weir.config.model.PathHandling.Aspect;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.RouteMatch;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.weir.node.decide.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.RouteMatch;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.ManyRoutes;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.RouteMatch;
 import org.junit.jupiter.api.Test;
 
 final class RouteTableAllocationTest {

@@ -3,8 +3,8 @@ package io.weir.node.decide.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Match;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.RouteMatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -4,8 +4,8 @@ import static io.weir.node.decide.route.Routes.match;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Match;
-import io.weir.node.state.RouteMatch;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.Method;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.weir.node.decide.route;
 
 import io.weir.config.model.Match;
 import io.weir.node.testkit.TestHead;
+import io.weir.policy.api.RouteMatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +19,12 @@ final class Routes {
     }
 
     /** The name of the route, or {@code none}. */
-    String find(TestHead head, Captures captures) {
+    String find(TestHead head, RouteMatch captures) {
         int route = RouteTable.of(specs).match(head, captures);
         return route == RouteTable.NONE ? "none" : names.get(route);
     }
 
-    String find(String head, Captures captures) {
+    String find(String head, RouteMatch captures) {
         return find(TestHead.of(head), captures);
     }
 

@@ -3,11 +3,11 @@ package io.weir.node.filter.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.node.state.Filter.Outcome;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.RequestSigner;
 import io.weir.node.testkit.SignedText;
 import io.weir.node.testkit.TestExchange;
+import io.weir.policy.api.Filter.Outcome;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

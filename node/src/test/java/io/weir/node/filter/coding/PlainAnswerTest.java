@@ -3,14 +3,14 @@ package io.weir.node.filter.coding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.ContentCoding;
-import io.weir.node.state.AnswerTranslation;
-import io.weir.node.state.Filter;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.Filter;
 import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;
 import java.io.ByteArrayOutputStream;

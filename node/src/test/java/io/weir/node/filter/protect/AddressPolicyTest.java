@@ -3,12 +3,12 @@ package io.weir.node.filter.protect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.node.state.Stager;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,10 +79,10 @@ final class AddressPolicyTest {
         Path list = Files.writeString(folder.resolve("list.txt"), "10.0.0.0/8\n10.0.0.0/40\n");
         try (TestGateway gateway = TestGateway.single(document("{ allow: [10.0.0.1] }"))) {
             assertThatThrownBy(() -> gateway.change(document("{ deny: [\"file:" + list + "\"] }")))
-                    .isInstanceOf(Stager.StagingException.class)
+                    .isInstanceOf(StagingException.class)
                     .hasMessageContaining("list.txt:2: \"10.0.0.0/40\" is no address or network");
             assertThatThrownBy(() -> gateway.change(document("{ deny: [\"file:" + list + "x\"] }")))
-                    .isInstanceOf(Stager.StagingException.class)
+                    .isInstanceOf(StagingException.class)
                     .hasMessageContaining("cannot be read");
         }
     }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.Protection;
-import io.weir.node.state.Filter;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.QuietExchange;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.WireMessage;
+import io.weir.policy.api.Filter;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

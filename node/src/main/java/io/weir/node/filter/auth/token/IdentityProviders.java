@@ -8,13 +8,13 @@ import io.weir.config.model.TokenKeys;
 import io.weir.node.decide.auth.FetchSchedule;
 import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.filter.auth.token.KeySource.Fetched;
-import io.weir.node.filter.work.BoundedWork;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.SessionEnds;
-import io.weir.node.state.Stager;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -100,7 +100,7 @@ public final class IdentityProviders implements ProviderCounters {
     /**
      * Who verifies such tokens. Begins to fetch the keys, so that the first request finds them. Blocks on the disk.
      *
-     * @throws Stager.StagingException when a secret that is referred to cannot be read here
+     * @throws StagingException when a secret that is referred to cannot be read here
      */
     public TokenJudge judge(Credential.Jwt jwt) {
         KeySource source = source(jwt.issuer(), jwt.keys());
@@ -112,7 +112,7 @@ public final class IdentityProviders implements ProviderCounters {
     /**
      * Who asks about such tokens. Blocks on the disk.
      *
-     * @throws Stager.StagingException when a secret that is referred to cannot be read here
+     * @throws StagingException when a secret that is referred to cannot be read here
      */
     public TokenJudge judge(Credential.Introspection introspection) {
         check(introspection.trust());
@@ -123,11 +123,11 @@ public final class IdentityProviders implements ProviderCounters {
     /**
      * Logins at an issuer. Blocks on the disk.
      *
-     * @throws Stager.StagingException when a secret that is referred to cannot be read here, or the node cannot seal cookies
+     * @throws StagingException when a secret that is referred to cannot be read here, or the node cannot seal cookies
      */
     public Logins logins(Credential.Oidc oidc) {
         if (!sealing.isPossible()) {
-            throw new Stager.StagingException("sessions of browsers have to be sealed. " + Sealing.HOW);
+            throw new StagingException("sessions of browsers have to be sealed. " + Sealing.HOW);
         }
         check(oidc.clientSecret());
         KeySource source = source(oidc.issuer(), oidc.keys());
@@ -152,7 +152,7 @@ public final class IdentityProviders implements ProviderCounters {
         try {
             secrets.read(secret);
         } catch (IOException e) {
-            throw new Stager.StagingException(String.valueOf(e.getMessage()));
+            throw new StagingException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -185,7 +185,7 @@ public final class IdentityProviders implements ProviderCounters {
             KeySource.Fetched now = fetches.read(keys);
             return source(of.issuer, () -> fetches.kept(keys)).startingWith(now);
         } catch (IOException e) {
-            throw new Stager.StagingException("the keys of " + of.issuer + " cannot be used: " + e.getMessage());
+            throw new StagingException("the keys of " + of.issuer + " cannot be used: " + e.getMessage());
         }
     }
 

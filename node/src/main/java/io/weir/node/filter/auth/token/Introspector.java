@@ -1,11 +1,11 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.Claims;
-import io.weir.node.decide.auth.DenialReason;
 import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.decide.auth.TokenVerdict;
 import io.weir.node.state.HttpCalls;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.support.Claims;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

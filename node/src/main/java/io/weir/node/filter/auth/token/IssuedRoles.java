@@ -5,11 +5,11 @@ import io.weir.config.model.ClaimMapping;
 import io.weir.config.model.Credential;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.TokenKeys;
-import io.weir.node.decide.auth.Claims;
 import io.weir.node.decide.auth.RoleClaims;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.Revocations;
+import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class IssuedRoles implements AdminIssuer {
      * Begins to fetch the issuer's keys. Blocks on the disk.
      *
      * @param executor where answers come that have to be waited for
-     * @throws io.weir.node.state.Stager.StagingException when a file that is referred to cannot be used
+     * @throws io.weir.policy.api.StagingException when a file that is referred to cannot be used
      */
     public static AdminIssuer of(
             NodeSettings.AdminOidc oidc, IdentityProviders providers, Revocations revocations, Executor executor) {

@@ -1,8 +1,8 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.Claims;
 import io.weir.node.decide.auth.Glob;
+import io.weir.policy.api.support.Claims;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.Claims;
+import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

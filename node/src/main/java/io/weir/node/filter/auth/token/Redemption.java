@@ -1,10 +1,10 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.Claims;
 import io.weir.node.filter.auth.token.Logins.Ended;
 import io.weir.node.filter.auth.token.TokenJudge.Outcome;
 import io.weir.node.state.HttpCalls;
+import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

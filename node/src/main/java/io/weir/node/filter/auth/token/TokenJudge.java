@@ -1,6 +1,6 @@
 package io.weir.node.filter.auth.token;
 
-import io.weir.node.decide.auth.DenialReason;
+import io.weir.policy.api.DenialReason;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.weir.node.filter.auth.token;
 
-import io.weir.node.decide.auth.Claims;
-import io.weir.node.decide.auth.DenialReason;
 import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.decide.auth.TokenVerdict;
-import io.weir.node.filter.work.BoundedWork;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.DenialReason;
+import io.weir.policy.api.support.Claims;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

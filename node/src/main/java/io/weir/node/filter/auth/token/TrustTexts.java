@@ -2,7 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.SecretRef;
 import io.weir.node.state.Secrets;
-import io.weir.node.state.Stager;
+import io.weir.policy.api.StagingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -14,7 +14,7 @@ import java.util.List;
 final class TrustTexts {
     private TrustTexts() {}
 
-    /** @throws Stager.StagingException when there are none */
+    /** @throws StagingException when there are none */
     static List<X509Certificate> read(SecretRef ref, Secrets secrets) {
         try {
             byte[] text = secrets.read(ref);
@@ -25,13 +25,13 @@ final class TrustTexts {
                             .map(X509Certificate.class::cast)
                             .toList();
             if (found.isEmpty()) {
-                throw new Stager.StagingException(ref + " has no certificate");
+                throw new StagingException(ref + " has no certificate");
             }
             return found;
         } catch (IOException e) {
-            throw new Stager.StagingException(String.valueOf(e.getMessage()));
+            throw new StagingException(String.valueOf(e.getMessage()));
         } catch (CertificateException e) {
-            throw new Stager.StagingException(ref + " has certificates that cannot be read");
+            throw new StagingException(ref + " has certificates that cannot be read");
         }
     }
 }

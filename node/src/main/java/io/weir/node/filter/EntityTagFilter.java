@@ -1,0 +1,113 @@
+package io.weir.node.filter;
+
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.AnswerLines;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.value.HttpDate;
+import io.weir.protocol.http.value.MarkedTags;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * In front of rules that change responses: entity tags name these rules, and clients that have a response of other rules get a new one
+ * ({@link MarkedTags}). Backends see the tags that they know.
+ */
+public final class EntityTagFilter implements Filter {
+    private static final FieldName IF_MODIFIED_SINCE = FieldName.of("if-modified-since");
+    private static final FieldName IF_NONE_MATCH = FieldName.of("if-none-match");
+    private static final FieldName IF_RANGE = FieldName.of("if-range");
+    private static final FieldName RANGE = FieldName.of("range");
+    private static final FieldName IF_MATCH = FieldName.of("if-match");
+    private static final FieldName IF_UNMODIFIED_SINCE = FieldName.of("if-unmodified-since");
+
+    private final String digest;
+
+    /** @param digest of the rules, {@link MarkedTags#DIGEST_LENGTH} characters */
+    public EntityTagFilter(String digest) {
+        this.digest = digest;
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        if (exchange.isWebSocket()) {
+            return Outcome.CONTINUE;
+        }
+        Method method = exchange.head().method();
+        if (method == Method.GET || method == Method.HEAD) {
+            copies(exchange);
+            parts(exchange);
+        } else {
+            state(exchange, IF_NONE_MATCH);
+        }
+        state(exchange, IF_MATCH);
+        exchange.response().translate(() -> new Marking(digest));
+        return Outcome.CONTINUE;
+    }
+
+    /** Conditions about the copy that a client has: only of one that these rules have made. */
+    private void copies(FilterContext exchange) {
+        String tags = exchange.request().header(IF_NONE_MATCH);
+        if (tags == null) {
+            exchange.request().removeHeader(IF_MODIFIED_SINCE); // of which rules that copy is nobody knows
+        } else if (!tags.strip().equals("*")) {
+            MarkedTags known = MarkedTags.read(tags, digest);
+            set(exchange, IF_NONE_MATCH, known.list());
+            boolean dated = known.tags().isEmpty() && known.date() != HttpDate.NONE;
+            set(exchange, IF_MODIFIED_SINCE, dated ? HttpDate.format(known.date()) : "");
+        }
+    }
+
+    /** Parts of a copy that other rules have made are of no use. */
+    private void parts(FilterContext exchange) {
+        String tag = exchange.request().header(IF_RANGE);
+        if (tag == null) {
+            return;
+        }
+        String known = MarkedTags.read(tag, digest).list();
+        set(exchange, IF_RANGE, known);
+        if (known.isEmpty()) {
+            exchange.request().removeHeader(RANGE);
+        }
+    }
+
+    /** Conditions about the resource's state hold whatever the rules were. If-Match compares strongly (RFC 9110 §13.1.1). */
+    private static void state(FilterContext exchange, FieldName name) {
+        String tags = exchange.request().header(name);
+        if (tags == null || tags.strip().equals("*")) {
+            return;
+        }
+        MarkedTags known = MarkedTags.read(tags, null);
+        set(exchange, name, name.equals(IF_MATCH) ? known.strongList() : known.list());
+        if (name.equals(IF_MATCH) && known.tags().isEmpty() && known.date() != HttpDate.NONE) {
+            exchange.request().setHeader(IF_UNMODIFIED_SINCE, HttpDate.format(known.date()));
+        }
+    }
+
+    private static void set(FilterContext exchange, FieldName name, String value) {
+        if (value.isEmpty()) {
+            exchange.request().removeHeader(name);
+        } else {
+            exchange.request().setHeader(name, value);
+        }
+    }
+
+    private record Marking(String digest) implements AnswerTranslation {
+        @Override
+        public void onHead(ParsedResponse head, Answer to) {
+            AnswerLines lines = AnswerLines.of(head);
+            @Nullable String changed = lines.value("last-modified");
+            long date = changed == null ? HttpDate.NONE : HttpDate.parse(changed, System.currentTimeMillis() / 1000);
+            String marked = MarkedTags.mark(lines.value("etag"), date, digest);
+            to.asIs(head.status(), (marked == null ? lines : lines.set("ETag", marked)).bytes());
+        }
+
+        @Override
+        public void onData(byte[] data, Answer to) {}
+
+        @Override
+        public void onEnd(byte[] trailers, Answer to) {}
+    }
+}

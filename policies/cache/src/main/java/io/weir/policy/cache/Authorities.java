@@ -1,0 +1,41 @@
+package io.weir.policy.cache;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * The authorities under which responses of a host are stored. Listeners differ in port and scheme and serve the same resources, so what
+ * changes one URL changes that of the others. Thread-safe.
+ */
+final class Authorities {
+    private static final int MAX_HOSTS = 10_000;
+
+    /** Clients choose the port that they name. */
+    private static final int MAX_OF_HOST = 16;
+
+    private final Cache<String, Set<String>> byHost =
+            Caffeine.newBuilder().maximumSize(MAX_HOSTS).executor(Runnable::run).build();
+
+    /** Something is stored there. */
+    void add(String authority) {
+        String host = Place.withoutPort(authority);
+        Set<String> known = byHost.getIfPresent(host);
+        if (known == null || !known.contains(authority)) {
+            byHost.asMap().merge(host, Set.of(authority), Authorities::joined);
+        }
+    }
+
+    private static Set<String> joined(Set<String> known, Set<String> more) {
+        Set<String> all = new LinkedHashSet<>(known);
+        all.addAll(more);
+        return all.size() > MAX_OF_HOST ? known : Set.copyOf(all);
+    }
+
+    /** The host's, and {@code authority}. */
+    Set<String> of(String authority) {
+        Set<String> known = byHost.getIfPresent(Place.withoutPort(authority));
+        return known == null ? Set.of(authority) : joined(Set.of(authority), known);
+    }
+}

@@ -1,0 +1,54 @@
+package io.weir.policy.cache;
+
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.policy.api.Caches;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.RouteRules;
+import io.weir.policy.api.Stage;
+import io.weir.protocol.http.FieldName;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Registers the policy {@code cache}. */
+public final class CacheModule implements PolicyModule {
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                        "cache",
+                        CachePolicy.class,
+                        "a mapping such as { memory: 256MiB, max-entry: 8MiB }",
+                        CachePolicyReader::read,
+                        Rule.ONCE_PER_ROUTE,
+                        Rule.NEEDS_UPSTREAM,
+                        Rule.NOT_WITH_GRPC)
+                .needsConsumer(CachePolicy::consumer)
+                .checkRoutes(CachePolicyReader::checkKey));
+    }
+
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        CacheStores stores = (CacheStores) gateway.caches();
+        CachedPaths cached = new CachedPaths(gateway.configuration());
+        FieldName[] identityHeaders = gateway.identityHeaders();
+        filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
+            RouteKey key = RouteKey.of(route.name(), route.digest(), route.inputs(), route.changeResponses());
+            return new CacheFilter(policy, stores, key, sameResource(route), identityHeaders);
+        });
+        filters.anyRoute(
+                Stage.CACHE,
+                route -> cached.areChangedBy(route)
+                        ? Optional.of(new InvalidationFilter(stores, sameResource(route)))
+                        : Optional.empty());
+    }
+
+    private static SameResource sameResource(RouteRules route) {
+        return route.api().map(SameResource::of).orElse(SameResource.NONE);
+    }
+
+    @Override
+    public Optional<Caches> openCaches(Path dataDir) {
+        return Optional.of(new CacheStores(dataDir));
+    }
+}

@@ -1,0 +1,112 @@
+package io.weir.policy.cache;
+
+import io.weir.config.model.Variable;
+import io.weir.config.parse.Fields;
+import io.weir.config.parse.Numbers;
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.Terms;
+import io.weir.config.parse.Units;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads {@code cache}. */
+final class CachePolicyReader {
+    private static final String KEY = "a mapping such as { query: [id, page], headers: [X-Tenant] }";
+    private static final String PARAMETER = "the name of a query parameter";
+    private static final String COOKIE = "the name of a cookie";
+    private static final String DISK = "a mapping such as { path: cache, size: 4GiB }";
+    private static final String PATH = "a folder, seen from weir.node.data-dir, without '..'";
+    private static final long MIN_DISK = 1 << 20;
+    private static final long MAX_DISK = 1L << 44;
+    /** An entry that has more than this part of the disk is not written to it. */
+    private static final long DISK_ENTRIES = 8;
+
+    private static final long MIN_MEMORY = 64 << 10;
+    private static final long MAX_MEMORY = 1L << 40;
+    private static final long MIN_ENTRY = 1 << 10;
+    private static final long MAX_ENTRY = 1L << 30;
+
+    private CachePolicyReader() {}
+
+    static CachePolicy read(String name, Fields fields) {
+        long memory = Numbers.size(fields, "memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
+        long normal = Math.min(CachePolicy.MAX_ENTRY, memory);
+        long entry = Numbers.size(fields, "max-entry", normal, MIN_ENTRY, MAX_ENTRY);
+        Optional<Fields> key = fields.child("key", KEY);
+        CachePolicy policy = new CachePolicy(
+                name,
+                memory,
+                entry,
+                key.filter(of -> of.has("query")).map(of -> of.words("query", PARAMETER, CachePolicyReader::parameter)),
+                key.map(of -> of.words("headers", Terms.FIELD, Terms::field)).orElse(List.of()),
+                key.map(of -> of.words("cookies", COOKIE, CachePolicyReader::cookie))
+                        .orElse(List.of()),
+                key.flatMap(of -> of.value("consumer", Terms::truth, Terms.TRUTH))
+                        .orElse(false),
+                key.flatMap(of -> of.value("authenticated", Terms::truth, Terms.TRUTH))
+                        .orElse(true),
+                Numbers.duration(fields, "heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
+                Numbers.duration(fields, "negative", Duration.ZERO, Duration.ZERO),
+                fields.value("strip-tags", Terms::truth, Terms.TRUTH).orElse(false),
+                fields.value("cluster", Terms::truth, Terms.TRUTH).orElse(true),
+                fields.child("disk", DISK).map(disk -> disk(disk, entry)));
+        key.ifPresent(Fields::end);
+        fields.end();
+        if (entry > memory) {
+            fields.mistake("max-entry", "is more than the memory", "at most " + Units.size(memory));
+        }
+        return policy;
+    }
+
+    private static CachePolicy.Disk disk(Fields fields, long entry) {
+        String path = fields.required("path", CachePolicyReader::path, PATH, "cache");
+        long size = Numbers.size(fields, "size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
+        fields.end();
+        if (size < DISK_ENTRIES * entry) {
+            String least = Units.size(DISK_ENTRIES * entry);
+            fields.mistake("size", "has not room enough for entries of max-entry", "at least " + least);
+        }
+        return new CachePolicy.Disk(path, size);
+    }
+
+    private static Optional<String> path(String text) {
+        boolean plain = !text.isBlank() && text.chars().allMatch(c -> c >= ' ' && c < 127);
+        return plain && !List.of(text.split("/", -1)).contains("..") ? Optional.of(text) : Optional.empty();
+    }
+
+    private static Optional<String> parameter(String text) {
+        boolean plain = !text.isEmpty() && text.chars().allMatch(c -> c > ' ' && c < 127 && "&=#+%".indexOf(c) < 0);
+        return plain ? Optional.of(text) : Optional.empty();
+    }
+
+    private static Optional<String> cookie(String text) {
+        boolean plain = !text.isEmpty() && text.chars().allMatch(c -> c > ' ' && c < 127 && "=;,\"".indexOf(c) < 0);
+        return plain ? Optional.of(text) : Optional.empty();
+    }
+
+    /** A value that changes a response and is not in the key would reach the next client. */
+    static void checkKey(CachePolicy cache, PolicyKind.RouteCheck route) {
+        Stream.concat(route.policies().stream(), route.backendPolicies().stream())
+                .forEach(policy -> {
+                    for (Variable variable : policy.variables()) {
+                        if (!isInKey(cache, variable)) {
+                            String message = "\"" + policy.name() + "\" asks for {" + variable + "}, which \""
+                                    + cache.name() + "\" does not tell stored answers apart by";
+                            route.mistake(message, "it in the key of the cache, or a route of its own");
+                        }
+                    }
+                });
+    }
+
+    private static boolean isInKey(CachePolicy cache, Variable variable) {
+        return switch (variable.kind()) {
+            case CONSUMER_NAME, CONSUMER_GROUPS, CONSUMER_PLAN -> cache.consumer();
+            case JWT, REQUEST_ID, CLIENT_ADDRESS -> false;
+            case REQUEST_HEADER, QUERY -> true; // RequestInputs adds them
+            case PATH, PATH_REST, REQUEST_METHOD, REQUEST_HOST, REQUEST_PATH, API_NAME, API_VERSION -> true;
+            case RESPONSE_HEADER, RESPONSE_STATUS -> true;
+        };
+    }
+}

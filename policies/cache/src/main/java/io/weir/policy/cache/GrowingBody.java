@@ -1,0 +1,176 @@
+package io.weir.policy.cache;
+
+import io.weir.policy.api.LiveAnswer;
+import io.weir.policy.api.StoredBody;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * A body as far as it has come: written by one, read by any number at their own pace. Who is slow holds up nobody, and keeps
+ * what an entry of the store would keep. Thread-safe.
+ */
+final class GrowingBody implements LiveAnswer.Body {
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+    private final long length;
+    private final List<Reader> readers = new ArrayList<>(2);
+    private ByteBuffer[] parts = new ByteBuffer[2];
+    private long[] starts = new long[2];
+    private int count;
+    private long received;
+    private boolean cut;
+    private int reading;
+    private Runnable whenUnread = () -> {};
+
+    /** One that has all there is. */
+    private record Reader(Executor loop, Runnable then) {}
+
+    /** @param length of all of it; -1: it is not known yet */
+    GrowingBody(long length) {
+        this.length = length;
+    }
+
+    /** One that is complete; empty: what it was to be taken from is gone. */
+    static Optional<GrowingBody> copy(StoredBody stored) {
+        if (!stored.retain()) {
+            return Optional.empty();
+        }
+        ByteBuffer whole = ByteBuffer.allocateDirect((int) stored.length());
+        while (whole.hasRemaining()) {
+            whole.put(stored.from(whole.position(), whole.remaining()).duplicate());
+        }
+        stored.release();
+        GrowingBody copy = new GrowingBody(whole.capacity());
+        copy.complete(whole.flip());
+        return Optional.of(copy);
+    }
+
+    @Override
+    public long length() {
+        return length;
+    }
+
+    /** The array belongs to the body from now on. */
+    void add(byte[] data) {
+        synchronized (this) {
+            if (count == parts.length) {
+                parts = Arrays.copyOf(parts, 2 * count);
+                starts = Arrays.copyOf(starts, 2 * count);
+            }
+            parts[count] = ByteBuffer.wrap(data);
+            starts[count++] = received;
+            received += data.length;
+        }
+        wake();
+    }
+
+    /** All of it in one piece, which takes the place of the parts. */
+    void complete(ByteBuffer whole) {
+        synchronized (this) {
+            parts = new ByteBuffer[] {whole};
+            starts = new long[1];
+            count = 1;
+            received = whole.remaining();
+        }
+        wake();
+    }
+
+    /** No more comes. */
+    void end() {
+        synchronized (this) {
+            cut = received != length;
+        }
+        wake();
+    }
+
+    synchronized long received() {
+        return received;
+    }
+
+    /** Puts all that has come into {@code to}. */
+    synchronized void copyTo(ByteBuffer to) {
+        for (int part = 0; part < count; part++) {
+            to.put(parts[part].duplicate());
+        }
+    }
+
+    @Override
+    public synchronized ByteBuffer from(long position, int most) {
+        if (position >= received) {
+            return NOTHING;
+        }
+        int found = Arrays.binarySearch(starts, 0, count, position);
+        int part = found >= 0 ? found : -found - 2;
+        int offset = (int) (position - starts[part]);
+        return parts[part].slice(offset, Math.min(most, parts[part].remaining() - offset));
+    }
+
+    @Override
+    public synchronized boolean isCut() {
+        return cut;
+    }
+
+    @Override
+    public void enter() {
+        enter(1);
+    }
+
+    @Override
+    public void leave() {
+        leave(1);
+    }
+
+    synchronized void enter(int newReaders) {
+        reading += newReaders;
+    }
+
+    void leave(int leaving) {
+        Runnable told = () -> {};
+        synchronized (this) {
+            reading -= leaving;
+            if (reading == 0) {
+                told = whenUnread;
+                whenUnread = () -> {};
+            }
+        }
+        told.run();
+    }
+
+    /** Runs {@code then} once, on any thread: now, or when the last of those who read it has left. */
+    void whenUnread(Runnable then) {
+        synchronized (this) {
+            if (reading > 0) {
+                whenUnread = then;
+                return;
+            }
+        }
+        then.run();
+    }
+
+    @Override
+    public void await(long position, Executor loop, Runnable then) {
+        synchronized (this) {
+            if (position >= received && !cut && received != length) {
+                readers.add(new Reader(loop, then));
+                return;
+            }
+        }
+        loop.execute(then);
+    }
+
+    private void wake() {
+        List<Reader> told;
+        synchronized (this) {
+            if (readers.isEmpty()) {
+                return;
+            }
+            told = List.copyOf(readers);
+            readers.clear();
+        }
+        told.forEach(reader -> reader.loop.execute(reader.then));
+    }
+}

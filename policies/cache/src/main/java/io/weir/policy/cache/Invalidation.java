@@ -1,0 +1,102 @@
+package io.weir.policy.cache;
+
+import io.weir.policy.api.AnswerWatch;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.RequestHead;
+import java.net.URI;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** After an unsafe method has done well, what is stored of its URL, and of what it names, is dropped (RFC 9111 §4.4). */
+final class Invalidation implements AnswerWatch {
+    private final CacheStores stores;
+    private final SameResource same;
+    private final boolean secure;
+    private final String authority;
+    private final String target;
+
+    private Invalidation(CacheStores stores, SameResource same, FilterContext exchange) {
+        this.stores = stores;
+        this.same = same;
+        RequestHead head = exchange.head();
+        secure = exchange.isSecure();
+        authority = Asked.authority(head, secure);
+        String query = head.hasQuery() ? exchange.request().query() : "";
+        target = head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query);
+    }
+
+    /** What the request may change, if its method is one that does. */
+    static void watch(CacheStores stores, SameResource same, FilterContext exchange) {
+        if (isUnsafe(exchange.head().method())) {
+            exchange.response().watch(new Invalidation(stores, same, exchange));
+        }
+    }
+
+    /** RFC 9110 §9.2.1: what is not known to be safe is not. */
+    private static boolean isUnsafe(Method method) {
+        return switch (method) {
+            case GET, HEAD, OPTIONS, TRACE, CONNECT -> false;
+            default -> true;
+        };
+    }
+
+    @Override
+    public boolean onHead(ParsedResponse head, FilterContext exchange) {
+        if (head.status() >= 200 && head.status() < 400) {
+            StoredHead answer = StoredHead.of(head, 0);
+            Set<String> targets = new LinkedHashSet<>();
+            targets.add(target);
+            named(answer.field("location"), targets);
+            named(answer.field("content-location"), targets);
+            targets.stream()
+                    .flatMap(one -> same.targets(one).stream())
+                    .distinct()
+                    .forEach(one -> stores.invalidate(authority + one));
+        }
+        return false;
+    }
+
+    /** Only what is of the same origin: nobody speaks for another. */
+    private void named(String reference, Set<String> targets) {
+        if (reference.isEmpty()) {
+            return;
+        }
+        try {
+            String scheme = secure ? "https" : "http";
+            URI url = URI.create(scheme + "://" + authority + target).resolve(reference);
+            if (scheme.equalsIgnoreCase(url.getScheme()) && isHere(url.getRawAuthority()) && url.getRawPath() != null) {
+                targets.add(url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
+            }
+        } catch (IllegalArgumentException malformed) {
+            // It names nothing.
+        }
+    }
+
+    private boolean isHere(@Nullable String host) {
+        return host != null
+                && Asked.authority(host.toLowerCase(Locale.ROOT), secure).equals(authority);
+    }
+
+    @Override
+    public void onData(byte[] data) {}
+
+    @Override
+    public void onEnd() {}
+
+    @Override
+    public boolean onProblem(int status, FilterContext exchange) {
+        return false;
+    }
+
+    @Override
+    public void onOver() {}
+
+    @Override
+    public boolean wantsRest() {
+        return false;
+    }
+}

@@ -1,0 +1,247 @@
+package io.weir.policy.cache;
+
+import io.weir.policy.api.ConsumerPlan;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
+import io.weir.protocol.http.value.QueryParameter;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** What makes requests of one policy the same. Thread-safe. */
+final class KeyRule {
+    private static final FieldName[] OVERRIDES = {
+        FieldName.loose("x-http-method-override"),
+        FieldName.loose("x-http-method"),
+        FieldName.loose("x-method-override"),
+        FieldName.loose("x-original-url"),
+        FieldName.loose("x-rewrite-url"),
+        FieldName.loose("x-original-host"),
+        FieldName.loose("x-host"),
+        FieldName.loose("x-http-host-override"),
+        FieldName.loose("x-original-uri"),
+        FieldName.loose("x-override-url"),
+        FieldName.loose("x-url-scheme"),
+        FieldName.loose("x-middleware-prefetch"),
+        FieldName.loose("x-invoke-status"),
+    };
+    private static final FieldName CONNECTION = FieldName.of("connection");
+
+    /** What {@code Connection} names in good faith. */
+    private static final Set<String> OF_CONNECTIONS =
+            Set.of("", "close", "keep-alive", "upgrade", "http2-settings", "te", "trailer", "proxy-connection");
+
+    private final OwnFields own = new OwnFields();
+
+    private final Optional<List<String>> query;
+    private final List<FieldName> headers;
+    private final List<String> cookies;
+    private final boolean consumer;
+    private final boolean authenticated;
+
+    KeyRule(CachePolicy policy) {
+        authenticated = policy.authenticated();
+        query = policy.query();
+        headers = policy.headers().stream().map(FieldName::of).toList();
+        cookies = policy.cookies();
+        consumer = policy.consumer();
+    }
+
+    /** Fields that the gateway writes itself. */
+    OwnFields own() {
+        return own;
+    }
+
+    /** Whether answers differ by something that is neither in the client's request nor in the key. */
+    boolean isBeyondKey(List<String> vary) {
+        return vary.contains("*") || own.isAmong(vary, consumer);
+    }
+
+    /**
+     * Whether it says by a field that is not of the key that something else is asked for than its line does. Some frameworks believe
+     * that, and others would get what they answer. Likewise where the backend does not get a field that counts here.
+     */
+    boolean isOverridden(RequestHead head) {
+        for (FieldName name : OVERRIDES) {
+            if (head.indexOf(name, 0) >= 0 && headers.stream().noneMatch(counted -> same(counted, name))) {
+                return true;
+            }
+        }
+        return hidesFields(head);
+    }
+
+    /** What {@code Connection} names is not forwarded (RFC 9110 §7.6.1). */
+    private static boolean hidesFields(RequestHead head) {
+        String named = head.joined(CONNECTION, ",");
+        if (named == null) {
+            return false;
+        }
+        for (String name : named.split(",", -1)) {
+            String field = name.strip().toLowerCase(Locale.ROOT);
+            if (!OF_CONNECTIONS.contains(field) && head.indexOf(FieldName.of(field), 0) >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean same(FieldName one, FieldName other) {
+        return one.toString().equals(other.toString());
+    }
+
+    boolean byConsumer() {
+        return consumer;
+    }
+
+    /** The part of a query that counts; in the order of the policy where that has a say. */
+    String query(String raw) {
+        if (query.isEmpty()) {
+            return raw;
+        }
+        StringBuilder kept = new StringBuilder();
+        for (String name : query.get()) {
+            for (QueryParameter parameter : QueryParameter.in(raw)) {
+                if (parameter.name().equals(name)) {
+                    kept.append(kept.isEmpty() ? "" : "&").append(parameter.raw());
+                }
+            }
+        }
+        return kept.toString();
+    }
+
+    /** An address with what counts of its query. */
+    String url(String url) {
+        int question = url.indexOf('?');
+        String kept = question < 0 ? "" : query(url.substring(question + 1));
+        return question < 0 ? url : kept.isEmpty() ? url.substring(0, question) : url.substring(0, question + 1) + kept;
+    }
+
+    /** Names of parameters that do not count: the backend must not see them, or it could answer by them. */
+    List<String> surplus(FilterContext exchange, RouteKey route) {
+        RequestHead head = exchange.head();
+        if (query.isEmpty() || head.queryStart() == head.queryEnd()) {
+            return List.of();
+        }
+        String raw = head.text(head.queryStart(), head.queryEnd());
+        List<String> surplus = new ArrayList<>();
+        for (QueryParameter parameter : QueryParameter.in(raw)) {
+            String name = parameter.name();
+            if (!query.get().contains(name) && !route.query().contains(name) && !surplus.contains(name)) {
+                surplus.add(name);
+            }
+        }
+        return surplus;
+    }
+
+    /** What besides the URL and {@code Vary} makes a difference; empty: nothing. */
+    String discriminator(FilterContext exchange, RouteKey route) {
+        boolean versioned = exchange.route().api() != null;
+        boolean reads = !route.headers().isEmpty()
+                || query.isPresent() && !route.query().isEmpty();
+        if (headers.isEmpty() && cookies.isEmpty() && !consumer && !versioned && !reads) {
+            return "";
+        }
+        StringBuilder key = new StringBuilder(exchange.route().name());
+        RequestHead head = exchange.head();
+        for (FieldName name : headers) {
+            String value = head.joined(name, ",");
+            key.append('\n').append(value == null ? "" : "=" + value);
+        }
+        for (String name : cookies) {
+            String value = Cookies.value(head, name);
+            key.append('\n').append(value == null ? "" : "=" + value);
+        }
+        if (consumer) {
+            ConsumerPlan caller = exchange.consumer();
+            key.append('\n').append(caller == null ? "" : told(caller));
+        }
+        if (reads) {
+            read(exchange, route, key);
+        }
+        return key.toString();
+    }
+
+    /** All that backends are told of a consumer: one that has left a group gets no response that was made for its members. */
+    private static String told(ConsumerPlan caller) {
+        String groups = caller.groups().isEmpty() ? "" : String.join(",", new TreeSet<>(caller.groups()));
+        return "=" + caller.name() + "\n" + groups + "\n" + caller.plan();
+    }
+
+    /** Whether responses to anonymous requests are not for this one, unless they say that they are for all. */
+    boolean isApart(FilterContext exchange) {
+        boolean known = exchange.identity() != null || Asked.has(exchange.head(), Asked.AUTHORIZATION);
+        boolean ofItsOwn = consumer && exchange.consumer() != null;
+        return known && authenticated && !ofItsOwn;
+    }
+
+    /** What the rules read, as they are going to see it: with what filters have said by now. */
+    private void read(FilterContext exchange, RouteKey route, StringBuilder key) {
+        key.append("\n~");
+        for (FieldName name : route.headers()) {
+            String value = exchange.request().header(name);
+            key.append('\n').append(value == null ? "" : "=" + value);
+        }
+        RequestHead head = exchange.head();
+        if (query.isPresent() && head.hasQuery() && !route.query().isEmpty()) {
+            for (QueryParameter parameter : QueryParameter.in(head.text(head.queryStart(), head.queryEnd()))) {
+                if (route.query().contains(parameter.name())) {
+                    key.append("\n&").append(parameter.raw());
+                }
+            }
+        }
+    }
+
+    /**
+     * Fields of requests that the gateway writes itself. What a client says there reaches no backend, so answers that differ by them cannot
+     * be told apart by the client's request. Thread-safe.
+     */
+    static final class OwnFields {
+        private static final Set<String> ALWAYS =
+                Set.of("x-forwarded-for", "x-request-id", "client-cert", "client-cert-chain");
+
+        /** What these say follows from who the consumer is. */
+        private static final String OF_CONSUMER = "x-consumer-";
+
+        private volatile Set<FieldName> identity = Set.of();
+
+        /** Those of earlier revisions of the document stay: their exchanges may still be under way. */
+        synchronized void add(FieldName... fields) {
+            Set<FieldName> all = new LinkedHashSet<>(identity);
+            all.addAll(List.of(fields));
+            identity = Set.copyOf(all);
+        }
+
+        /**
+         * Whether one of these fields is the gateway's own.
+         *
+         * @param vary lower case
+         * @param byConsumer each consumer has answers of its own
+         */
+        boolean isAmong(List<String> vary, boolean byConsumer) {
+            for (String name : vary) {
+                boolean told = byConsumer && name.startsWith(OF_CONSUMER);
+                if (!told && (ALWAYS.contains(name) || identity.contains(FieldName.loose(name)))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Whether the backend is told more of who calls than which consumer it is: a claim, or what a decider has said. */
+        boolean tellMore(FilterContext exchange) {
+            for (FieldName name : identity) {
+                if (!name.toString().startsWith(OF_CONSUMER)
+                        && exchange.request().header(name) != null) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+}

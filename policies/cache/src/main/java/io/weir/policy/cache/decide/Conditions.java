@@ -1,0 +1,98 @@
+package io.weir.policy.cache.decide;
+
+import io.weir.protocol.http.value.HttpDate;
+
+/** Conditions of requests, decided from a stored answer (RFC 9111 §4.3, RFC 9110 §13). */
+public final class Conditions {
+    private static final String WEAK = "W/";
+
+    /** RFC 9110 §8.8.2.2: a date that is so long before the answer says exactly which one it is. */
+    private static final long STRONG_AFTER_SECONDS = 60;
+
+    private Conditions() {}
+
+    /**
+     * By what one answer of a URL is told from another.
+     *
+     * @param etag empty: none
+     * @param lastModified {@link HttpDate#NONE}: not there
+     * @param date when it was made, or arrived
+     */
+    public record Validators(String etag, long lastModified, long date) {
+        private boolean isDateStrong() {
+            return lastModified != HttpDate.NONE && date - lastModified >= STRONG_AFTER_SECONDS;
+        }
+    }
+
+    /**
+     * Whether a client's copy is what is stored. An entity tag counts before a date (RFC 9110 §13.2.2).
+     *
+     * @param ifNoneMatch empty: not there
+     * @param ifModifiedSince {@link HttpDate#NONE}: not there; where what is stored has no date of its last change, the other stands in
+     */
+    public static boolean isUnchanged(String ifNoneMatch, long ifModifiedSince, Validators stored) {
+        if (!ifNoneMatch.isEmpty()) {
+            return matchesWeakly(ifNoneMatch, stored.etag);
+        }
+        if (ifModifiedSince == HttpDate.NONE) {
+            return false;
+        }
+        long changed = stored.lastModified == HttpDate.NONE ? stored.date : stored.lastModified;
+        return changed != HttpDate.NONE && changed <= ifModifiedSince;
+    }
+
+    /** Weak comparison with each of a list, or {@code *} (RFC 9110 §8.8.3.2). */
+    static boolean matchesWeakly(String list, String etag) {
+        if (list.strip().equals("*")) {
+            return true;
+        }
+        String wanted = opaque(etag);
+        int at = 0;
+        while (!etag.isEmpty() && at < list.length()) {
+            int open = list.indexOf('"', at);
+            int close = open < 0 ? -1 : list.indexOf('"', open + 1);
+            if (close < 0) {
+                return false;
+            }
+            if (list.substring(open, close + 1).equals(wanted)) {
+                return true;
+            }
+            at = close + 1;
+        }
+        return false;
+    }
+
+    private static boolean isWeak(String etag) {
+        return etag.startsWith(WEAK);
+    }
+
+    private static String opaque(String etag) {
+        return isWeak(etag) ? etag.substring(WEAK.length()) : etag;
+    }
+
+    /** Whether the part that is asked for goes with what the client has: strongly (RFC 9110 §13.1.5, §14.2). */
+    public static boolean isSame(String ifRange, long ifRangeDate, Validators stored) {
+        if (ifRange.isEmpty()) {
+            return true;
+        }
+        if (ifRange.indexOf('"') >= 0) {
+            return !isWeak(ifRange) && ifRange.equals(stored.etag);
+        }
+        return ifRangeDate != HttpDate.NONE && ifRangeDate == stored.lastModified && stored.isDateStrong();
+    }
+
+    /**
+     * Whether a 304 is about what is stored, and was asked about (§4.3.4). A strong validator has to be the one that is stored; a 304
+     * without any can mean nothing else.
+     */
+    public static boolean isConfirmed(Validators said, Validators stored) {
+        if (!said.etag.isEmpty() && !stored.etag.isEmpty()) {
+            return isWeak(said.etag) ? opaque(said.etag).equals(opaque(stored.etag)) : said.etag.equals(stored.etag);
+        }
+        boolean strongTag = !said.etag.isEmpty() && !isWeak(said.etag);
+        if (said.lastModified != HttpDate.NONE) {
+            return said.lastModified == stored.lastModified && (!strongTag || said.isDateStrong());
+        }
+        return said.etag.isEmpty();
+    }
+}

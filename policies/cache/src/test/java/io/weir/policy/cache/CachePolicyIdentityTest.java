@@ -1,0 +1,33 @@
+package io.weir.policy.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.weir.config.parse.DocumentReader;
+import org.junit.jupiter.api.Test;
+
+final class CachePolicyIdentityTest {
+    private static String identity(String key) {
+        String text =
+                """
+                weir: 1
+                policies:
+                  - name: assets
+                    cache: { memory: 1MiB, max-entry: 64KiB, key: { query: [id], headers: [X-Tenant]%s }, disk: { path: cache } }
+                """
+                        .formatted(key);
+        return ((CachePolicy)
+                        DocumentReader.read(text, "t.yaml").orThrow().policies().get(0))
+                .identity();
+    }
+
+    /** As release 0.1.0 made it: with another identity nobody finds what that release has stored on disk. */
+    @Test
+    void whatAnEarlierReleaseHasStoredIsFound() {
+        String stored = "CachePolicy[name=assets, memoryBytes=1048576, maxEntryBytes=65536, query=Optional[[id]], "
+                + "headers=[X-Tenant], cookies=[], consumer=false, heuristic=PT10M, negative=PT0S, stripTags=false, "
+                + "cluster=true, disk=Optional[Disk[path=cache, sizeBytes=1073741824]]]";
+
+        assertThat(identity("")).isEqualTo(stored);
+        assertThat(identity(", authenticated: false")).isNotEqualTo(stored);
+    }
+}

@@ -1,0 +1,41 @@
+package io.weir.policy.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FillingTest {
+    /** Of {@link DiskTierTest#policy}, whose memory has room for 16 of them. */
+    private static final int LARGE = 64 << 10;
+
+    private final CacheStore store =
+            new CacheStore(DiskTierTest.policy(1 << 20), () -> true, new Peering(System::nanoTime), new Authorities());
+
+    @Test
+    void whatSlowClientsStillReadTakesRoomUntilTheyHaveLeft() {
+        List<GrowingBody> read = new ArrayList<>();
+        for (Filling filling = new Filling(store); filling.begin(LARGE); filling = new Filling(store)) {
+            GrowingBody body = filling.growing();
+            body.enter();
+            body.enter();
+            filling.end();
+            read.add(body);
+        }
+        assertThat(read).hasSize(16);
+
+        read.get(0).leave();
+        assertThat(begins()).as("one of two has left").isFalse();
+        read.get(0).leave();
+        assertThat(begins()).as("both have left").isTrue();
+        assertThat(begins()).as("nobody has read that one").isTrue();
+    }
+
+    private boolean begins() {
+        Filling filling = new Filling(store);
+        boolean begun = filling.begin(LARGE);
+        filling.end();
+        return begun;
+    }
+}

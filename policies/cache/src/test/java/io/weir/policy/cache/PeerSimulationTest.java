@@ -1,0 +1,707 @@
+package io.weir.policy.cache;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.weir.config.model.Rewrite;
+import io.weir.policy.api.AnswerWatch;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.Identity;
+import io.weir.policy.api.LiveAnswer;
+import io.weir.policy.api.PeerAnswer;
+import io.weir.policy.api.PeerBook;
+import io.weir.policy.api.Purge;
+import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.testkit.StubContext;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.ParsedRequest;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.RequestParser;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The caches of several nodes with a network, a backend and a schedule that are made up: what is under way happens in any order,
+ * nodes die and come back with nothing, purges reach one node after the other. A seed makes a schedule; the one of a failure is told.
+ */
+final class PeerSimulationTest {
+    private static final CachePolicy POLICY = new CachePolicy(
+            "cache",
+            1 << 20,
+            1 << 16,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            false,
+            true,
+            Duration.ZERO,
+            Duration.ZERO,
+            false,
+            true,
+            Optional.empty());
+
+    private static final SimRoute ROUTE = new SimRoute(
+            "sim",
+            null,
+            null,
+            List.of(),
+            Optional.empty(),
+            Duration.ofSeconds(16).toNanos());
+
+    private record SimRoute(
+            String name,
+            @Nullable String api,
+            @Nullable String version,
+            List<String> parameterNames,
+            Optional<Rewrite> rewrite,
+            long maxResponseNanos)
+            implements FilterContext.RouteInfo {}
+
+    private record SimPeer(String member, String token) implements PeerBook.CachePeer {}
+
+    /** What is to be done, in any order; time passes when nothing is. */
+    private static final class Schedule {
+        private final Random random;
+        private final List<Runnable> ready = new ArrayList<>();
+        private final TreeMap<Long, List<Runnable>> later = new TreeMap<>();
+        private long now;
+
+        Schedule(long seed) {
+            random = new Random(seed);
+        }
+
+        synchronized void add(Runnable step) {
+            ready.add(step);
+        }
+
+        void after(Duration delay, Runnable step) {
+            later.computeIfAbsent(now + delay.toNanos(), at -> new ArrayList<>())
+                    .add(step);
+        }
+
+        /** In whole milliseconds, up to so many seconds. */
+        Duration any(int seconds) {
+            return Duration.ofMillis(random.nextInt(1000 * seconds));
+        }
+
+        private synchronized @Nullable Runnable next() {
+            if (ready.isEmpty() && !later.isEmpty()) {
+                now = later.firstKey();
+                ready.addAll(later.pollFirstEntry().getValue());
+            }
+            return ready.isEmpty() ? null : ready.remove(random.nextInt(ready.size()));
+        }
+
+        boolean step() {
+            Runnable step = next();
+            if (step != null) {
+                step.run();
+            }
+            return step != null;
+        }
+
+        void all() {
+            int steps = 0;
+            while (step()) {
+                assertTrue(++steps < 200_000, "it never ends");
+            }
+        }
+    }
+
+    /** Steps of one loop stay in order. One that is frozen does nothing until it thaws. */
+    private static final class Lane implements Executor {
+        private final Schedule schedule;
+        private final List<Runnable> waiting = new ArrayList<>();
+        private final List<Runnable> held = new ArrayList<>();
+        private boolean frozen;
+
+        Lane(Schedule schedule) {
+            this.schedule = schedule;
+        }
+
+        void thaw() {
+            frozen = false;
+            held.forEach(schedule::add);
+            held.clear();
+        }
+
+        @Override
+        public void execute(Runnable step) {
+            synchronized (waiting) {
+                waiting.add(step);
+            }
+            schedule.add(this::next);
+        }
+
+        private void next() {
+            if (frozen) {
+                held.add(this::next);
+                return;
+            }
+            Runnable first;
+            synchronized (waiting) {
+                first = waiting.remove(0);
+            }
+            first.run();
+        }
+    }
+
+    /** One life of a node. */
+    private final class Node implements PeerBook {
+        private final String name;
+        private final Lane loop = new Lane(schedule);
+        private final CacheStores caches = new CacheStores(() -> schedule.now);
+        private final CacheFilter filter = new CacheFilter(
+                POLICY, caches, new RouteKey(ROUTE.name(), List.of(), List.of(), false), SameResource.NONE);
+        private final PeerDoor door = new PeerDoor(caches);
+        private int floor;
+        private int open;
+        private boolean dead;
+
+        Node(String name) {
+            this.name = name;
+            caches.share(this);
+        }
+
+        @Override
+        public Circle circle() {
+            return new Circle(name, new ArrayList<>(nodes.keySet()));
+        }
+
+        @Override
+        public @Nullable CachePeer peer(String member) {
+            return new SimPeer(member, "token");
+        }
+
+        @Override
+        public String token() {
+            return "token";
+        }
+    }
+
+    /** An exchange of a client, or of another node. */
+    private final class Sim implements StubContext {
+        private final Node node;
+        private final byte[] request;
+        private final RequestHead head;
+        private final StringBuilder fields = new StringBuilder();
+        private final Consumer<Sim> answered;
+        private @Nullable AnswerWatch watch;
+        private @Nullable ServedAnswer served;
+        private @Nullable LiveAnswer live;
+        private @Nullable Problem denied;
+        private boolean empty;
+        private Runnable sign = () -> {};
+        private final long began = schedule.now;
+
+        Sim(Node node, byte[] request, Consumer<Sim> answered) {
+            this.node = node;
+            this.request = request;
+            this.answered = answered;
+            ParsedRequest parsed = new ParsedRequest(request.length);
+            RequestParser parser = new RequestParser(parsed);
+            parser.reserve(request.length);
+            System.arraycopy(request, 0, parser.buffer(), parser.limit(), request.length);
+            parser.added(request.length);
+            assertEquals(RequestParser.Progress.DONE, parser.parse(1 << 20, 1000));
+            head = parsed;
+        }
+
+        void start(Filter filter) {
+            node.loop.execute(() -> {
+                if (!node.dead) {
+                    went(filter.onRequest(this));
+                }
+            });
+        }
+
+        private void went(Filter.Outcome outcome) {
+            switch (outcome) {
+                case ANSWERED -> answered.accept(this);
+                case CONTINUE -> schedule.after(slowness(), () -> originAnswers(this));
+                case WAIT -> {}
+            }
+        }
+
+        @Override
+        public void resume(Filter.Outcome outcome) {
+            if (!node.dead) {
+                went(outcome);
+            }
+        }
+
+        @Override
+        public Executor loop() {
+            return node.loop;
+        }
+
+        @Override
+        public void askPeer(PeerBook.CachePeer peer, byte[] request, Duration patience, PeerAnswer answer) {
+            Node other = nodes.get(peer.member());
+            Call call = new Call(node, other, answer);
+            calls.add(call);
+            if (other == null || other.dead) {
+                fail(node, answer);
+                return;
+            }
+            Sim there = new Sim(other, request, done -> done.sendTo(node, answer));
+            there.sign = () -> there.send(node, answer, answer::onSign);
+            schedule.add(() -> there.start(other.door));
+            PeerSimulationTest.this.watch(call);
+        }
+
+        @Override
+        public void repeat(Function<FilterContext, Filter.Outcome> instead) {
+            Sim again = new Sim(node, request, nobody -> {});
+            again.went(instead.apply(again));
+        }
+
+        @Override
+        public void schedule(Duration delay, Runnable then) {
+            schedule.after(
+                    delay,
+                    () -> node.loop.execute(() -> {
+                        if (!node.dead) {
+                            then.run();
+                        }
+                    }));
+        }
+
+        @Override
+        public void sendProcessing() {
+            sign.run();
+        }
+
+        private byte[] responseHead() {
+            LiveAnswer arriving = live;
+            ServedAnswer whole = served;
+            byte[] own = arriving != null
+                    ? arriving.head()
+                    : whole != null ? whole.head() : "HTTP/1.1 204 No Content\r\n\r\n".getBytes(US_ASCII);
+            String text = new String(own, StandardCharsets.ISO_8859_1);
+            return text.replaceFirst("\r\n", "\r\n" + fields).getBytes(StandardCharsets.ISO_8859_1);
+        }
+
+        private void sendTo(Node asker, PeerAnswer answer) {
+            byte[] lines = responseHead();
+            send(asker, answer, () -> {
+                ParsedResponse parsed = new ParsedResponse();
+                assertTrue(parsed.parse(lines, lines.length) > 0);
+                answering.add(answer);
+                answer.onHead(parsed);
+                sendBody(asker, answer, 0);
+            });
+        }
+
+        private void sendBody(Node asker, PeerAnswer answer, long position) {
+            LiveAnswer arriving = live;
+            ServedAnswer whole = served;
+            if (arriving == null) {
+                byte[] body = whole == null ? new byte[0] : copy(whole);
+                send(asker, answer, () -> {
+                    if (body.length > 0) {
+                        answer.onData(body);
+                    }
+                    finish(answer);
+                    answer.onEnd();
+                });
+                return;
+            }
+            arriving.body().await(position, node.loop, () -> {
+                byte[] part = copy(arriving.body().from(position, 3));
+                if (part.length == 0) {
+                    if (arriving.body().isCut()) {
+                        fail(asker, answer);
+                    }
+                    return;
+                }
+                send(asker, answer, () -> {
+                    answer.onData(part);
+                    if (position + part.length == arriving.body().length()) {
+                        finish(answer);
+                        answer.onEnd();
+                    } else {
+                        sendBody(asker, answer, position + part.length);
+                    }
+                });
+            });
+        }
+
+        private void send(Node asker, PeerAnswer answer, Runnable step) {
+            if (!node.dead) {
+                asker.loop.execute(() -> {
+                    if (!asker.dead && !over.contains(answer)) {
+                        heard(answer);
+                        step.run();
+                    }
+                });
+            }
+        }
+
+        @Override
+        public RequestHead head() {
+            return head;
+        }
+
+        @Override
+        public RouteInfo route() {
+            return ROUTE;
+        }
+
+        @Override
+        public long nowNanos() {
+            return began;
+        }
+
+        @Override
+        public @Nullable Identity identity() {
+            return null;
+        }
+
+        @Override
+        public void identify(Identity identity) {}
+
+        @Override
+        public void removeClientHeader(FieldName name) {}
+
+        @Override
+        public void removeQueryParameter(String name) {}
+
+        @Override
+        public void addLines(byte[] lines) {}
+
+        @Override
+        public void addHeader(String name, String value) {
+            fields.append(name).append(": ").append(value).append("\r\n");
+        }
+
+        @Override
+        public long length() {
+            return 0;
+        }
+
+        @Override
+        public boolean watch(AnswerWatch newWatch) {
+            watch = newWatch;
+            return true;
+        }
+
+        @Override
+        public void serve(ServedAnswer answer) {
+            served = answer;
+        }
+
+        @Override
+        public void serve(LiveAnswer answer) {
+            live = answer;
+        }
+
+        @Override
+        public void cache(String outcome) {}
+
+        @Override
+        public void send(int status, String contentType, byte[] body) {
+            empty = true;
+        }
+
+        @Override
+        public void deny(Problem problem) {
+            denied = problem;
+        }
+    }
+
+    /** A question to another node, and when that has last said something. */
+    private final class Call {
+        private final Node from;
+        private final @Nullable Node to;
+        private final PeerAnswer answer;
+        private long heard = schedule.now;
+
+        Call(Node from, @Nullable Node to, PeerAnswer answer) {
+            this.from = from;
+            this.to = to;
+            this.answer = answer;
+        }
+    }
+
+    private void heard(PeerAnswer answer) {
+        calls.stream().filter(call -> call.answer == answer).forEach(call -> call.heard = schedule.now);
+    }
+
+    /** Who says nothing for too long is given up; within a body only if it would not answer another question either. */
+    private void watch(Call call) {
+        long heard = call.heard;
+        schedule.after(Peering.PATIENCE.minusNanos(schedule.now - heard), () -> {
+            boolean silent = call.heard == heard;
+            boolean gone = !answering.contains(call.answer) || call.to != null && call.to.loop.frozen;
+            if (over.contains(call.answer) || call.from.dead) {
+                return;
+            }
+            if (silent && gone) {
+                fail(call.from, call.answer);
+            } else {
+                call.heard = silent ? schedule.now : call.heard;
+                watch(call);
+            }
+        });
+    }
+
+    private static byte[] copy(ServedAnswer answer) {
+        byte[] bytes = new byte[(int) answer.length()];
+        for (int done = 0; done < bytes.length; ) {
+            ByteBuffer part = answer.body()
+                    .from(answer.start() + done, bytes.length - done)
+                    .duplicate();
+            int length = part.remaining();
+            part.get(bytes, done, length);
+            done += length;
+        }
+        answer.body().release();
+        return bytes;
+    }
+
+    private static byte[] copy(ByteBuffer shared) {
+        byte[] bytes = new byte[shared.remaining()];
+        shared.duplicate().get(bytes);
+        return bytes;
+    }
+
+    private Schedule schedule = new Schedule(0);
+    private final Map<String, Node> nodes = new LinkedHashMap<>();
+    private final List<Call> calls = new ArrayList<>();
+    private final List<PeerAnswer> answering = new ArrayList<>();
+    private final List<PeerAnswer> over = new ArrayList<>();
+    private final Map<String, Purge> purges = new LinkedHashMap<>();
+    private int version;
+    private int origin;
+    private int old;
+    private int cut;
+    private boolean slow;
+
+    private void finish(PeerAnswer answer) {
+        over.add(answer);
+        calls.removeIf(call -> call.answer == answer);
+    }
+
+    private void fail(Node asker, PeerAnswer answer) {
+        asker.loop.execute(() -> {
+            if (!asker.dead && !over.contains(answer)) {
+                finish(answer);
+                answer.onFailure();
+            }
+        });
+    }
+
+    /** Some backends are fast, some make slow reports. */
+    private Duration slowness() {
+        return slow ? schedule.any(12) : Duration.ZERO;
+    }
+
+    /** The backend reads what is true when it is asked, and says it in two parts. */
+    private void originAnswers(Sim exchange) {
+        if (exchange.node.dead) {
+            return;
+        }
+        origin++;
+        String body = "version " + version;
+        byte[] head = ("HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nCache-Tag: t\r\nETag: \"" + version
+                        + "\"\r\nContent-Length: " + body.length() + "\r\n\r\n")
+                .getBytes(US_ASCII);
+        AnswerWatch watch = Objects.requireNonNull(exchange.watch, "who asks a backend watches");
+        List<Runnable> steps = new ArrayList<>();
+        steps.add(() -> {
+            ParsedResponse parsed = new ParsedResponse();
+            parsed.parse(head, head.length);
+            watch.onHead(parsed, exchange);
+        });
+        steps.add(() -> watch.onData(body.substring(0, 4).getBytes(US_ASCII)));
+        steps.add(() -> watch.onData(body.substring(4).getBytes(US_ASCII)));
+        steps.add(() -> {
+            watch.onEnd();
+            watch.onOver();
+            exchange.served = new ServedAnswer(head, ByteBuffer.wrap(body.getBytes(US_ASCII)), true);
+            exchange.answered.accept(exchange);
+        });
+        steps.forEach(step -> schedule.add(() -> exchange.node.loop.execute(() -> {
+            if (!exchange.node.dead) {
+                steps.remove(0).run();
+            }
+        })));
+    }
+
+    private void client(Node node) {
+        int floor = node.floor;
+        node.open++;
+        byte[] request = "GET /a HTTP/1.1\r\nHost: example.com\r\n\r\n".getBytes(US_ASCII);
+        new Sim(node, request, done -> read(done, floor, new StringBuilder())).start(node.filter);
+    }
+
+    private void read(Sim done, int floor, StringBuilder text) {
+        LiveAnswer arriving = done.live;
+        if (arriving == null) {
+            ServedAnswer whole = done.served;
+            assertTrue(done.denied == null && !done.empty, "no answer");
+            judge(done.node, new String(copy(Objects.requireNonNull(whole, "no answer")), US_ASCII), floor);
+            return;
+        }
+        arriving.body().await(text.length(), done.node.loop, () -> {
+            if (done.node.dead) {
+                return;
+            }
+            LiveAnswer.Body body = arriving.body();
+            text.append(new String(copy(body.from(text.length(), 5)), US_ASCII));
+            if (text.length() == body.length()) {
+                judge(done.node, text.toString(), floor);
+            } else if (body.isCut() && !body.from(text.length(), 1).hasRemaining() && !body.findRest(done)) {
+                done.node.open--;
+                cut++;
+            } else {
+                read(done, floor, text);
+            }
+        });
+    }
+
+    private void judge(Node node, String body, int floor) {
+        node.open--;
+        old += Integer.parseInt(body.substring("version ".length())) < floor ? 1 : 0;
+    }
+
+    /** Dies at once: what it asked and was asked is over, and its clients are nobody's. */
+    private void kill(String name) {
+        Node node = Objects.requireNonNull(nodes.get(name), name);
+        node.dead = true;
+        new ArrayList<>(calls).forEach(call -> {
+            if (call.to == node) {
+                fail(call.from, call.answer);
+            }
+        });
+    }
+
+    /** Does nothing for a while. */
+    private void freeze(String name) {
+        Node node = Objects.requireNonNull(nodes.get(name), name);
+        node.loop.frozen = true;
+        schedule.after(schedule.any(10), node.loop::thaw);
+    }
+
+    /** Comes back with nothing, and hears of all purges before it serves. */
+    private void startAgain(String name) {
+        Node node = new Node(name);
+        purges.forEach(node.caches::purge);
+        node.floor = lastPurge;
+        nodes.put(name, node);
+    }
+
+    private int lastPurge;
+
+    /** The content changes; then each node purges at a moment of its own, and answers when all have. */
+    private void purge() {
+        int now = ++version;
+        String id = "p" + now;
+        Purge purge =
+                switch (schedule.random.nextInt(3)) {
+                    case 0 -> new Purge(Purge.Kind.TAG, "t");
+                    case 1 -> new Purge(Purge.Kind.PREFIX, "http://example.com/");
+                    default -> new Purge(Purge.Kind.ALL, "");
+                };
+        purges.put(id, purge);
+        List<Node> left = new ArrayList<>(nodes.values());
+        new ArrayList<>(left)
+                .forEach(node -> schedule.add(() -> {
+                    node.caches.purge(id, purge);
+                    left.remove(node);
+                    left.removeIf(one -> one.dead);
+                    if (left.isEmpty()) {
+                        lastPurge = Math.max(lastPurge, now);
+                        nodes.values().forEach(one -> one.floor = Math.max(one.floor, now));
+                    }
+                }));
+    }
+
+    @ParameterizedTest(name = "{0} schedules, purges: {1}, deaths: {2}, freezes: {3}; {4}")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            300 | 0 | 0 | 0 | a cold key is fetched once, however slow the backend is
+            300 | 0 | 1 | 0 | and at most twice more for each node that dies and comes back
+            300 | 0 | 0 | 2 | or says nothing for a while
+            300 | 3 | 0 | 0 | nothing that was purged is given
+            400 | 3 | 2 | 1 | whatever dies meanwhile
+            """)
+    void inWhateverOrderThingsHappen(int schedules, int mostPurges, int mostDeaths, int mostFreezes, String reason) {
+        for (long seed = 0; seed < schedules; seed++) {
+            run(seed, mostPurges, mostDeaths, mostFreezes);
+        }
+    }
+
+    private void run(long seed, int mostPurges, int mostDeaths, int mostFreezes) {
+        schedule = new Schedule(seed);
+        nodes.clear();
+        calls.clear();
+        over.clear();
+        answering.clear();
+        purges.clear();
+        slow = seed % 2 == 1;
+        version = origin = old = cut = lastPurge = 0;
+        for (String name : List.of("n1", "n2", "n3")) {
+            nodes.put(name, new Node(name));
+        }
+        Random random = schedule.random;
+        int deaths = 0;
+        int freezes = 0;
+        int purged = 0;
+        for (int event = 0; event < 60; event++) {
+            String name = "n" + (1 + random.nextInt(3));
+            int what = random.nextInt(12);
+            if (what == 0 && purged < mostPurges) {
+                purged++;
+                purge();
+            } else if (what == 1 && deaths < mostDeaths) {
+                deaths++;
+                kill(name);
+                startAgain(name);
+            } else if (what == 2 && freezes < mostFreezes) {
+                freezes++;
+                freeze(name);
+            } else {
+                client(Objects.requireNonNull(nodes.get(name)));
+            }
+            for (int step = random.nextInt(4); step > 0; step--) {
+                schedule.step();
+            }
+        }
+        schedule.all();
+        String scene = "seed " + seed + ", purges " + purged + ", deaths " + deaths + ", freezes " + freezes;
+        assertEquals(0, old, scene + ": old answers");
+        if (purged == 0) {
+            assertEquals(0, cut, scene + ": clients with a part of an answer");
+            // Once more by who takes the place of one that is gone, once more by that one when it is back and knows
+            // nothing.
+            assertTrue(origin <= 1 + 2 * (deaths + freezes), scene + ": the origin was asked " + origin + " times");
+        }
+        nodes.values().forEach(node -> {
+            assertEquals(0, node.open, scene + ": clients of " + node.name + " without an answer");
+            assertEquals(0, node.caches.of(POLICY).flights(), scene + ": " + node.name + " still waits for something");
+        });
+    }
+}

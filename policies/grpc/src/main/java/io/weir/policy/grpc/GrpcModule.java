@@ -1,0 +1,42 @@
+package io.weir.policy.grpc;
+
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.Stage;
+import java.util.List;
+
+/** Registers the policies {@code transcode} and {@code grpc-web}. */
+public final class GrpcModule implements PolicyModule {
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(
+                PolicyKind.of(
+                        "transcode",
+                        GrpcPolicy.Transcode.class,
+                        "a mapping such as { descriptors: \"file:greeter.pb\", services: [demo.Greeter] }",
+                        GrpcPolicyReader::transcode,
+                        Rule.ONCE_PER_ROUTE,
+                        Rule.CALLS_GRPC),
+                PolicyKind.of(
+                        "grpc-web",
+                        GrpcPolicy.Web.class,
+                        "a mapping, {} with the defaults",
+                        GrpcPolicyReader::web,
+                        Rule.ONCE_PER_ROUTE,
+                        Rule.CALLS_GRPC));
+    }
+
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        BoundedWork workers = gateway.workers(32);
+        filters.perPolicy(Stage.GRPC_WEB_CALL, GrpcPolicy.Web.class, policy -> new WebCallFilter());
+        filters.perPolicy(
+                Stage.GRPC_WEB_BODY, GrpcPolicy.Web.class, policy -> new WebBodyFilter(policy.messageBytes()));
+        filters.perPolicy(
+                Stage.TRANSCODE,
+                GrpcPolicy.Transcode.class,
+                policy -> TranscodeFilter.of(policy, gateway.files(), workers));
+    }
+}

@@ -1,0 +1,274 @@
+package io.weir.policy.grpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.Message;
+import io.weir.config.json.JsonLimits;
+import io.weir.config.json.JsonText;
+import io.weir.config.model.Rewrite;
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.StagingException;
+import io.weir.policy.api.support.ContentEncoding;
+import io.weir.policy.grpc.decide.BindingTable;
+import io.weir.policy.grpc.decide.BindingTable.Found;
+import io.weir.policy.grpc.decide.BindingTable.Lookup;
+import io.weir.policy.grpc.decide.BindingTable.Missed;
+import io.weir.protocol.grpc.GrpcFrames;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.MediaType;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Transcode: JSON over HTTP becomes a call of gRPC, its answer JSON again. What is gRPC already goes on as it is. */
+public final class TranscodeFilter implements Filter {
+    /** On a loop everybody else waits meanwhile; such a body is read within 200 µs. */
+    private static final int SMALL = 4 * 1024;
+
+    private static final int MAX_DESCRIPTORS = 16 * 1024 * 1024;
+
+    private static final byte[] CALL_LINES = Octets.ascii("Content-Type: application/grpc\r\n");
+    private static final FieldName[] CLIENTS_OWN = {
+        MediaChoice.CONTENT_TYPE,
+        MediaChoice.ACCEPT,
+        FieldName.of("accept-encoding"),
+        FieldName.of("content-encoding"),
+        FieldName.of("content-digest"),
+        FieldName.of("content-md5"),
+        FieldName.of("digest"),
+        FieldName.of("grpc-encoding"),
+        FieldName.of("grpc-accept-encoding"),
+    };
+
+    private final Transcoder transcoder;
+    private final BoundedWork workers;
+
+    /** @throws StagingException when the policy's descriptor set cannot be used */
+    public static TranscodeFilter of(GrpcPolicy.Transcode policy, DocumentFiles files, BoundedWork workers) {
+        byte[] set = files.read(policy.descriptors(), MAX_DESCRIPTORS);
+        try {
+            return new TranscodeFilter(Transcoder.of(set, policy), workers);
+        } catch (BadDescriptors e) {
+            throw new StagingException(policy.descriptors() + ": " + e.getMessage());
+        }
+    }
+
+    private TranscodeFilter(Transcoder transcoder, BoundedWork workers) {
+        this.transcoder = transcoder;
+        this.workers = workers;
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        String type = MediaChoice.contentType(head);
+        if (MediaChoice.isGrpc(type)) {
+            return Outcome.CONTINUE;
+        }
+        Lookup<MethodBinding> lookup = transcoder.find(head.methodText(), path(exchange));
+        if (lookup instanceof Missed<MethodBinding> missed) {
+            return missed(exchange, missed.allowed());
+        }
+        Found<MethodBinding> found = (Found<MethodBinding>) lookup;
+        if (found.value().method().isClientStreaming()) {
+            return deny(exchange, GrpcRefusals.CLIENT_STREAM);
+        }
+        return exchange.body().length() == 0 ? call(exchange, found, new byte[0]) : body(exchange, found);
+    }
+
+    /** As the backend would see it. */
+    private static String path(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        String path = head.text(head.pathStart(), head.pathEnd());
+        Optional<Rewrite> rewrite = exchange.route().rewrite();
+        if (rewrite.isEmpty()) {
+            return path;
+        }
+        String rest = path.substring(Math.min(rewrite.get().prefix().length(), path.length()));
+        String replacement = rewrite.get().replacement();
+        String joined = replacement.endsWith("/") && rest.startsWith("/")
+                ? replacement + rest.substring(1)
+                : replacement + rest;
+        return joined.startsWith("/") ? joined : '/' + joined;
+    }
+
+    private static Outcome missed(FilterContext exchange, List<String> allowed) {
+        if (allowed.isEmpty()) {
+            return deny(exchange, GrpcRefusals.NO_PATH);
+        }
+        exchange.response().addHeader("Allow", String.join(", ", allowed));
+        return deny(exchange, GrpcRefusals.NO_METHOD);
+    }
+
+    private Outcome body(FilterContext exchange, Found<MethodBinding> found) {
+        RequestHead head = exchange.head();
+        MethodBinding binding = found.value();
+        if (!binding.takesBody()) {
+            return deny(exchange, GrpcRefusals.NO_BODY_TAKEN);
+        }
+        if (ContentEncoding.isCoded(exchange)) {
+            exchange.response().addHeader("Accept-Encoding", "identity");
+            return deny(exchange, GrpcRefusals.ENCODED);
+        }
+        MediaType type = MediaType.of(head);
+        if (!binding.takesRaw() && (type == null || !type.isJson())) {
+            exchange.response().addHeader("Accept", "application/json");
+            return deny(exchange, GrpcRefusals.WRONG_TYPE);
+        }
+        Outcome collected = exchange.body().collect(transcoder.mostBytes(), () -> {
+            Outcome outcome = collected(exchange, found);
+            if (outcome != Outcome.WAIT) {
+                exchange.resume(outcome);
+            }
+        });
+        return collected == Outcome.CONTINUE ? collected(exchange, found) : collected;
+    }
+
+    private Outcome collected(FilterContext exchange, Found<MethodBinding> found) {
+        byte[] body = exchange.body().bytes();
+        if (body == null) {
+            throw new IllegalStateException("the body was collected");
+        }
+        if (body.length <= SMALL) {
+            return call(exchange, found, body);
+        }
+        String query = query(exchange);
+        String type = type(exchange);
+        boolean taken = workers.take(() -> {
+            Transcoder.Result result = transcoder.call(found, query, body, type);
+            exchange.loop().execute(() -> exchange.resume(conclude(exchange, found.value(), result)));
+        });
+        return taken ? Outcome.WAIT : deny(exchange, GrpcRefusals.OVERLOADED);
+    }
+
+    private Outcome call(FilterContext exchange, Found<MethodBinding> found, byte[] body) {
+        return conclude(exchange, found.value(), transcoder.call(found, query(exchange), body, type(exchange)));
+    }
+
+    private static String query(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        return head.text(head.queryStart(), head.queryEnd());
+    }
+
+    private static String type(FilterContext exchange) {
+        String type = exchange.head().field(MediaChoice.CONTENT_TYPE);
+        return type == null ? "" : type;
+    }
+
+    private Outcome conclude(FilterContext exchange, MethodBinding binding, Transcoder.Result result) {
+        byte[] frame = result.frame();
+        Problem refused = result.refused();
+        if (frame == null) {
+            return deny(exchange, refused == null ? GrpcRefusals.BAD_MESSAGE : refused);
+        }
+        for (FieldName name : CLIENTS_OWN) {
+            exchange.request().removeClientHeader(name);
+        }
+        exchange.request().addLines(CALL_LINES);
+        Problem late = exchange.request().callGrpc(binding.target());
+        if (late != null) {
+            return deny(exchange, late);
+        }
+        exchange.body().replace(frame);
+        JsonForm form =
+                MediaChoice.accepts(exchange.head(), JsonForm.EVENTS.contentType()) ? JsonForm.EVENTS : JsonForm.LINES;
+        String requestId = exchange.requestId();
+        exchange.response().translate(() -> transcoder.answer(binding, form, requestId, workers));
+        return Outcome.CONTINUE;
+    }
+
+    private static Outcome deny(FilterContext exchange, Problem problem) {
+        exchange.deny(problem);
+        return Outcome.ANSWERED;
+    }
+
+    /**
+     * What one policy {@code transcode} knows: which method a request is for, its message in a frame, its answer as JSON. Pure;
+     * immutable.
+     */
+    private static final class Transcoder {
+        private static final int MAX_DEEP = 100;
+        private static final int MAX_NAME_LENGTH = 1_000;
+
+        private final BindingTable<MethodBinding> bindings;
+        private final CallReader calls;
+        private final MessageWriter answers;
+        private final int mostBytes;
+        private final JsonLimits limits;
+
+        private Transcoder(
+                BindingTable<MethodBinding> bindings, CallReader calls, MessageWriter answers, int mostBytes) {
+            this.bindings = bindings;
+            this.calls = calls;
+            this.answers = answers;
+            this.mostBytes = mostBytes;
+            this.limits = new JsonLimits(MAX_DEEP, mostBytes, mostBytes, mostBytes, MAX_NAME_LENGTH, false);
+        }
+
+        static Transcoder of(byte[] descriptorSet, GrpcPolicy.Transcode policy) throws BadDescriptors {
+            DescriptorFiles files = DescriptorFiles.read(descriptorSet);
+            TypeTable types = files.types();
+            return new Transcoder(
+                    BindingReader.read(files, policy.services()),
+                    new CallReader(new MessageReader(types, policy.ignoresUnknown())),
+                    new MessageWriter(types),
+                    policy.messageBytes());
+        }
+
+        /** Bytes that a message, or a request's body, may have. */
+        int mostBytes() {
+            return mostBytes;
+        }
+
+        /** @param path in its normal form */
+        Lookup<MethodBinding> find(String method, String path) {
+            return bindings.find(method, path);
+        }
+
+        /** What a request comes to: exactly one is there. */
+        record Result(byte @Nullable [] frame, @Nullable Problem refused) {}
+
+        /**
+         * The message of a request, in its frame.
+         *
+         * @param body empty: there is none
+         * @param contentType of the body; for bodies that are no JSON
+         */
+        Result call(Found<MethodBinding> found, String query, byte[] body, String contentType) {
+            CallReader.Body read = CallReader.NoBody.NONE;
+            if (body.length > 0 && found.value().takesRaw()) {
+                read = new CallReader.Raw(contentType, body);
+            } else if (body.length > 0) {
+                JsonText.Result json = JsonText.read(body, limits, true);
+                JsonNode tree = json.tree();
+                if (tree == null) {
+                    return new Result(null, json.refused());
+                }
+                read = new CallReader.Json(tree);
+            }
+            try {
+                Message message = calls.read(found, query, read);
+                return new Result(GrpcFrames.frame(0, message.toByteArray()), null);
+            } catch (Mismatch e) {
+                return new Result(null, refusal(e).withErrors(List.of(e.fault())));
+            }
+        }
+
+        private static Problem refusal(Mismatch mismatch) {
+            return mismatch.fault().in() == Problem.Fault.In.PARAMETER
+                    ? GrpcRefusals.BAD_PARAMETERS
+                    : GrpcRefusals.BAD_MESSAGE;
+        }
+
+        /** @param workers write what is large */
+        AnswerTranslation answer(MethodBinding binding, JsonForm form, String requestId, BoundedWork workers) {
+            return new JsonAnswer(binding, answers, mostBytes, form, requestId, workers);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.weir.policy.grpc;
+
+import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.protocol.grpc.GrpcCode;
+import io.weir.protocol.grpc.GrpcMessage;
+import io.weir.protocol.grpc.GrpcWebForm;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import java.nio.charset.StandardCharsets;
+
+/** grpc-web, the first part: knows calls that come as gRPC-Web, so that whatever is answered from here on is told that way. */
+public final class WebCallFilter implements Filter {
+    private static final FieldName[] CLIENTS_OWN = {
+        MediaChoice.CONTENT_TYPE, MediaChoice.ACCEPT, FieldName.of("accept-encoding"), FieldName.of("x-grpc-web"),
+    };
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        WebType type = WebType.of(head);
+        if (type == null) {
+            return Outcome.CONTINUE;
+        }
+        GrpcWebForm form = type.answer(head);
+        Problem problem = exchange.request().beginGrpcWeb(form);
+        if (problem != null) {
+            exchange.deny(problem);
+            return Outcome.ANSWERED;
+        }
+        for (FieldName name : CLIENTS_OWN) {
+            exchange.request().removeClientHeader(name);
+        }
+        exchange.request().addLines(("Content-Type: " + type.grpc() + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        exchange.response().translate(() -> new WebAnswer(form));
+        return Outcome.CONTINUE;
+    }
+
+    /**
+     * The answer to a call in gRPC-Web (gRPC's PROTOCOL-WEB): messages as they are, trailers in a frame at the end, also where
+     * there is no message: browsers show pages few fields of a head, and no trailers. As text, each part is a whole piece of
+     * Base64.
+     */
+    static final class WebAnswer implements AnswerTranslation {
+        private static final int OK = 200;
+
+        private final GrpcWebForm form;
+
+        WebAnswer(GrpcWebForm form) {
+            this.form = form;
+        }
+
+        @Override
+        public void onHead(ParsedResponse answer, Answer to) {
+            CallFields head = CallFields.of(answer);
+            boolean good = answer.status() == OK && head.isGrpc();
+            String others = good ? head.others() : "";
+            to.head(
+                    OK,
+                    ("Content-Type: " + form.contentType() + "\r\n" + others).getBytes(StandardCharsets.ISO_8859_1));
+            if (!good) {
+                GrpcCode code = GrpcCode.ofHttp(answer.status());
+                finish(
+                        GrpcMessage.lines(code, "The upstream response is not gRPC: HTTP status " + answer.status()),
+                        to);
+            } else if (head.code() != null) {
+                finish(head.status(), to);
+            }
+        }
+
+        @Override
+        public void onData(byte[] data, Answer to) {
+            to.body(form.part(data));
+        }
+
+        @Override
+        public void onEnd(byte[] trailers, Answer to) {
+            CallFields fields = CallFields.of(trailers);
+            String status = fields.code() == null
+                    ? GrpcMessage.lines(GrpcCode.UNKNOWN, "The backend did not say how the call ended")
+                    : fields.status();
+            finish(status + lower(fields.others()), to);
+        }
+
+        /** Names of fields are in lower case here, unlike elsewhere. */
+        private static String lower(String lines) {
+            StringBuilder lower = new StringBuilder(lines);
+            boolean name = true;
+            for (int i = 0; i < lower.length(); i++) {
+                char c = lower.charAt(i);
+                name = c == '\n' || name && c != ':';
+                if (name && c >= 'A' && c <= 'Z') {
+                    lower.setCharAt(i, (char) (c | 0x20));
+                }
+            }
+            return lower.toString();
+        }
+
+        private void finish(String lines, Answer to) {
+            to.body(form.trailers(lines));
+            to.end();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.weir.policy.requestid;
+
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.Stage;
+import java.util.List;
+
+/** Registers the policy {@code request-id}. */
+public final class RequestIdModule implements PolicyModule {
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                        "request-id",
+                        RequestIdPolicy.class,
+                        "a mapping such as { header: X-Correlation-Id, trust: false }",
+                        RequestIdReader::read,
+                        Rule.ONCE_PER_ROUTE)
+                .checkRoutes(RequestIdReader::checkRoute));
+    }
+
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        filters.perPolicy(Stage.REQUEST_ID, RequestIdPolicy.class, RequestIdFilter::new);
+    }
+}

@@ -1,0 +1,171 @@
+package io.weir.policy.transform;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.json.JsonPointer;
+import io.weir.config.model.RewritePolicy.Statuses;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.transform.BodySteps.Step;
+import io.weir.policy.transform.format.BodyFault;
+import io.weir.policy.transform.projection.Projection;
+import io.weir.policy.transform.projection.ProjectionFault;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Steps of one side, compiled. Immutable, thread-safe. */
+final class EditSteps {
+    /** A step that waits for the values of an exchange. */
+    private interface Waiting {
+        /** Null: without a value that is missing there is nothing to do. */
+        @Nullable
+        TreeEdit bind(FilterContext exchange);
+    }
+
+    private record Compiled(List<Statuses> when, Waiting edit) {}
+
+    /** With the values of one exchange. */
+    private record Bound(List<Statuses> when, TreeEdit edit) {
+        boolean holds(int status) {
+            for (Statuses statuses : when) {
+                if (status >= statuses.from() && status <= statuses.to()) {
+                    return true;
+                }
+            }
+            return when.isEmpty();
+        }
+    }
+
+    private final List<Compiled> steps = new ArrayList<>();
+    private final long most;
+    private final int deepest;
+
+    /**
+     * @param most about so many characters of JSON may be made of a body
+     * @param deepest objects and arrays within one another
+     */
+    EditSteps(BodySteps steps, long most, int deepest) {
+        this.most = most;
+        this.deepest = deepest;
+        for (Step step : steps.steps()) {
+            this.steps.add(new Compiled(step.when(), compile(step.edit())));
+        }
+    }
+
+    private Waiting compile(BodySteps.Edit edit) {
+        if (edit instanceof BodySteps.Patch patch) {
+            return patch(patch);
+        }
+        if (edit instanceof BodySteps.Merge merge) {
+            JsonTemplate template = JsonTemplate.of(merge.json());
+            return exchange -> {
+                JsonNode filled = template.fill(exchange);
+                return filled == null ? null : new MergePatch(filled);
+            };
+        }
+        Projection projection = Projection.of(((BodySteps.Project) edit).expression());
+        TreeEdit projected = new ProjectionEdit(projection, most, deepest);
+        return exchange -> projected;
+    }
+
+    private record Draft(
+            BodySteps.Operation operation,
+            JsonPointer path,
+            @Nullable JsonPointer from,
+            @Nullable JsonTemplate value) {}
+
+    private Waiting patch(BodySteps.Patch patch) {
+        List<Draft> drafts = new ArrayList<>();
+        for (BodySteps.Operation operation : patch.operations()) {
+            drafts.add(new Draft(
+                    operation,
+                    JsonPointer.of(operation.path()),
+                    operation.from().map(JsonPointer::of).orElse(null),
+                    operation.value().map(JsonTemplate::of).orElse(null)));
+        }
+        return exchange -> {
+            List<JsonPatch.Operation> operations = new ArrayList<>(drafts.size());
+            for (Draft draft : drafts) {
+                JsonNode value = draft.value == null ? null : draft.value.fill(exchange);
+                boolean missing = draft.value != null && value == null && draft.operation.op() != BodySteps.Op.TEST;
+                if (!missing) {
+                    operations.add(new JsonPatch.Operation(draft.operation.op(), draft.path, draft.from, value));
+                }
+            }
+            return new JsonPatch(operations, patch.skipped(), most, deepest);
+        };
+    }
+
+    BodyEdit bind(FilterContext exchange) {
+        List<Bound> bound = new ArrayList<>(steps.size());
+        for (Compiled step : steps) {
+            TreeEdit edit = step.edit.bind(exchange);
+            if (edit != null) {
+                bound.add(new Bound(step.when, edit));
+            }
+        }
+        return new BoundSteps(bound, most, deepest);
+    }
+
+    private record BoundSteps(List<Bound> steps, long most, int deepest) implements BodyEdit {
+        @Override
+        public JsonNode edit(JsonNode tree, int status) throws BodyFault {
+            JsonNode edited = tree;
+            for (Bound step : steps) {
+                if (step.holds(status)) {
+                    edited = step.edit.edit(edited);
+                    TreeSize.check(edited, most, deepest);
+                }
+            }
+            return edited;
+        }
+
+        @Override
+        public boolean takesLong() {
+            return steps.stream().anyMatch(step -> step.edit instanceof ProjectionEdit);
+        }
+    }
+
+    /** What an expression makes of a body. */
+    private record ProjectionEdit(Projection projection, long most, int deepest) implements TreeEdit {
+        @Override
+        public JsonNode edit(JsonNode tree) throws BodyFault {
+            try {
+                return projection.project(tree, most, deepest);
+            } catch (ProjectionFault e) {
+                throw switch (e.kind()) {
+                    case UNFIT -> EditFaults.of("The projection has no result for it");
+                    case TOO_COSTLY -> EditFaults.of("The projection would take more than it may");
+                    case TOO_LARGE -> EditFaults.tooLarge();
+                };
+            }
+        }
+    }
+
+    /** JSON Merge Patch (RFC 7396): null removes, objects are merged, all else replaces. */
+    record MergePatch(JsonNode patch) implements TreeEdit {
+        @Override
+        public JsonNode edit(JsonNode tree) {
+            return merged(tree, patch);
+        }
+
+        private static JsonNode merged(JsonNode target, JsonNode patch) {
+            if (!(patch instanceof ObjectNode changes)) {
+                return patch.deepCopy();
+            }
+            ObjectNode object = target instanceof ObjectNode own ? own : JsonNodeFactory.instance.objectNode();
+            for (Map.Entry<String, JsonNode> change : changes.properties()) {
+                if (change.getValue().isNull()) {
+                    object.remove(change.getKey());
+                } else {
+                    JsonNode before = object.get(change.getKey());
+                    JsonNode from = before == null ? JsonNodeFactory.instance.missingNode() : before;
+                    object.set(change.getKey(), merged(from, change.getValue()));
+                }
+            }
+            return object;
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.weir.policy.transform;
+
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.Filter.Outcome;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.RequestTranslation;
+import io.weir.policy.api.support.HeapRoom;
+import io.weir.policy.transform.format.BodyFault;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.Problem;
+
+/** Brings the bodies of requests and their conversions together: small ones on the loop, all others on the workers, a few at once. */
+final class RequestBodies {
+    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
+    private static final FieldName[] OF_THE_BYTES = {
+        FieldName.of("content-digest"),
+        FieldName.of("content-md5"),
+        FieldName.of("repr-digest"),
+        FieldName.of("digest"),
+    };
+
+    private final int mostBytes;
+    private final BoundedWork workers;
+
+    /** @param mostBytes longer bodies are refused; of those that are converted as they come, longer items */
+    RequestBodies(int mostBytes, BoundedWork workers) {
+        this.mostBytes = mostBytes;
+        this.workers = workers;
+    }
+
+    /** How a filter refuses. On the loop. */
+    interface Refusal {
+        Outcome refuse(FilterContext exchange, Problem problem);
+    }
+
+    /** What a filter answers whose exchange's body is to be converted. */
+    Outcome convert(FilterContext exchange, Conversion conversion, Refusal refusal) {
+        Conversion.Streaming how = conversion.streaming().orElse(null);
+        if (how != null) {
+            describe(exchange, conversion.contentType());
+            exchange.body().translate(mostBytes, () -> new StreamedRequest(how, mostBytes, workers));
+            return Outcome.CONTINUE;
+        }
+        Outcome collected = exchange.body().collect(mostBytes, () -> {
+            Outcome outcome = collected(exchange, conversion, refusal);
+            if (outcome != Outcome.WAIT) {
+                exchange.resume(outcome);
+            }
+        });
+        return collected == Outcome.CONTINUE ? collected(exchange, conversion, refusal) : collected;
+    }
+
+    private Outcome collected(FilterContext exchange, Conversion conversion, Refusal refusal) {
+        byte[] body = exchange.body().bytes();
+        if (body == null) {
+            throw new IllegalStateException("the body was collected");
+        }
+        if (body.length == 0 && !conversion.takesNothing()) {
+            return Outcome.CONTINUE;
+        }
+        if (body.length <= conversion.mostOnLoop()) {
+            return converted(exchange, conversion, body, refusal).conclude();
+        }
+        boolean taken = workers.take(() -> {
+            Conclusion conclusion = converted(exchange, conversion, body, refusal);
+            exchange.loop().execute(() -> exchange.resume(conclusion.conclude()));
+        });
+        return taken ? Outcome.WAIT : refusal.refuse(exchange, TransformRefusals.OVERLOADED);
+    }
+
+    /** What is to be done on the loop, found out by whoever has the time. */
+    private interface Conclusion {
+        Outcome conclude();
+    }
+
+    private static Conclusion converted(FilterContext exchange, Conversion conversion, byte[] body, Refusal refusal) {
+        if (!HeapRoom.COLLECTED_BODIES.isLeft()) {
+            return () -> refusal.refuse(exchange, TransformRefusals.OVERLOADED);
+        }
+        try {
+            Conversion.Converted result = conversion.convert(body, 0);
+            return () -> replace(exchange, result);
+        } catch (BodyFault e) {
+            Problem problem = e.problem();
+            return () -> refusal.refuse(exchange, problem);
+        }
+    }
+
+    private static Outcome replace(FilterContext exchange, Conversion.Converted result) {
+        describe(exchange, result.contentType());
+        exchange.body().replace(result.body());
+        return Outcome.CONTINUE;
+    }
+
+    private static void describe(FilterContext exchange, String contentType) {
+        exchange.request().setHeader(CONTENT_TYPE, contentType);
+        for (FieldName field : OF_THE_BYTES) {
+            exchange.request().removeClientHeader(field);
+        }
+    }
+
+    /** What a client sends item by item, on its way to a backend that wants the items in another form. */
+    private static final class StreamedRequest implements RequestTranslation {
+        private final StreamedBody<Request> items;
+        private boolean any;
+
+        /** @param mostBytes of one item */
+        StreamedRequest(Conversion.Streaming how, int mostBytes, BoundedWork workers) {
+            items = new StreamedBody<>(how, mostBytes, workers, new Side());
+        }
+
+        /** What is wrong is the client's mistake, whatever of it the backend has already. */
+        private static final class Side implements StreamedBody.Side<Request> {
+            @Override
+            public void begin(Request to) {}
+
+            @Override
+            public Problem problem(BodyFault fault) {
+                return fault.problem();
+            }
+
+            @Override
+            public void refuse(Problem problem, boolean begun, Request to) {
+                to.refuse(problem);
+            }
+        }
+
+        @Override
+        public void onData(byte[] data, Request to) {
+            any = true;
+            items.add(data);
+        }
+
+        @Override
+        public boolean goesOn(Request to) {
+            return items.goesOn(to);
+        }
+
+        /** No body at all stays none. */
+        @Override
+        public void onEnd(byte[] trailers, Request to) {
+            if (any) {
+                items.end(to);
+            } else {
+                to.end();
+            }
+        }
+    }
+}

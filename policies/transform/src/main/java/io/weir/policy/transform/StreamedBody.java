@@ -1,0 +1,183 @@
+package io.weir.policy.transform;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.policy.api.BodyTranslation;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.transform.format.BodyFault;
+import io.weir.policy.transform.format.ItemReader;
+import io.weir.policy.transform.format.JsonCodec;
+import io.weir.policy.transform.format.Records;
+import io.weir.protocol.http.Problem;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * Lines or an array of JSON, or a CSV, that become an array or lines, one by one as they come: nothing but what is incomplete is held.
+ *
+ * @param <T> to whom it speaks
+ */
+final class StreamedBody<T extends BodyTranslation.Body> {
+    private static final byte[] END = {']'};
+    private static final byte[] EMPTY = {'[', ']'};
+
+    private final Records records;
+    private final boolean toLines;
+    private final ItemReader reader;
+    private final BoundedWork workers;
+    private final Side<T> side;
+    private boolean begun;
+    private boolean anyItem;
+
+    /** Whose body it is. */
+    interface Side<T> {
+        /** The first of it is about to be said. */
+        void begin(T to);
+
+        /** What is told of a fault. */
+        Problem problem(BodyFault fault);
+
+        /** It cannot go on; {@code begun}: some of it has been said. */
+        void refuse(Problem problem, boolean begun, T to);
+    }
+
+    /** @param mostBytes of one text */
+    StreamedBody(Conversion.Streaming how, int mostBytes, BoundedWork workers, Side<T> side) {
+        this.toLines = how.toLines();
+        this.records = new Records(how.pieces(), mostBytes);
+        this.reader = how.reader().get();
+        this.workers = workers;
+        this.side = side;
+    }
+
+    void add(byte[] data) {
+        records.add(data);
+    }
+
+    /** Converts what is complete, up to a few kilobytes; true: there may be more. */
+    boolean goesOn(T to) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
+        try {
+            while (out.size() < Conversion.SMALL) {
+                byte[] text = records.next();
+                if (text == null) {
+                    say(out, to);
+                    return false;
+                }
+                if (text.length > Conversion.SMALL) {
+                    say(out, to);
+                    large(text, to, false);
+                    return true;
+                }
+                item(text, out);
+            }
+            say(out, to);
+            return true;
+        } catch (BodyFault e) {
+            refuse(side.problem(e), to);
+            return false;
+        }
+    }
+
+    /** No more comes. */
+    void end(T to) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
+        try {
+            byte[] text = records.last();
+            if (text != null && text.length > Conversion.SMALL) {
+                large(text, to, true);
+                return;
+            }
+            if (text != null) {
+                item(text, out);
+            }
+            reader.end();
+            finish(out, to);
+        } catch (BodyFault e) {
+            refuse(side.problem(e), to);
+        }
+    }
+
+    private void item(byte[] text, ByteArrayOutputStream out) throws BodyFault {
+        for (JsonNode item : reader.read(text)) {
+            put(JsonCodec.text(item), out);
+        }
+    }
+
+    private void put(byte[] item, ByteArrayOutputStream out) {
+        if (!toLines) {
+            out.write(anyItem ? ',' : '[');
+        }
+        out.writeBytes(item);
+        if (toLines) {
+            out.write('\n');
+        }
+        anyItem = true;
+    }
+
+    private void say(ByteArrayOutputStream out, T to) {
+        if (out.size() == 0) {
+            return;
+        }
+        if (!begun) {
+            begun = true;
+            side.begin(to);
+        }
+        to.body(out.toByteArray());
+    }
+
+    private void finish(ByteArrayOutputStream out, T to) {
+        if (!toLines) {
+            out.writeBytes(anyItem ? END : EMPTY);
+        }
+        say(out, to);
+        if (!begun) {
+            side.begin(to);
+        }
+        to.end();
+    }
+
+    private void large(byte[] text, T to, boolean last) {
+        Executor later = to.later();
+        boolean taken = workers.take(() -> {
+            Telling<T> told = converted(text, last);
+            later.execute(() -> told.tell(to));
+        });
+        if (!taken) {
+            later.execute(() -> refuse(TransformRefusals.OVERLOADED, to));
+        }
+    }
+
+    /** What is to be told, computed by whoever has the time. */
+    private interface Telling<T> {
+        void tell(T to);
+    }
+
+    private Telling<T> converted(byte[] text, boolean last) {
+        try {
+            List<byte[]> items = new ArrayList<>(1);
+            for (JsonNode item : reader.read(text)) {
+                items.add(JsonCodec.text(item));
+            }
+            if (last) {
+                reader.end();
+            }
+            return to -> {
+                ByteArrayOutputStream out = new ByteArrayOutputStream(text.length);
+                items.forEach(item -> put(item, out));
+                if (last) {
+                    finish(out, to);
+                } else {
+                    say(out, to);
+                }
+            };
+        } catch (BodyFault e) {
+            return to -> refuse(side.problem(e), to);
+        }
+    }
+
+    private void refuse(Problem problem, T to) {
+        side.refuse(problem, begun, to);
+    }
+}

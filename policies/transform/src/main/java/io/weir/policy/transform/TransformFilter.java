@@ -1,0 +1,289 @@
+package io.weir.policy.transform;
+
+import io.weir.config.model.BodyFormat;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.transform.format.CborCodec;
+import io.weir.policy.transform.format.Codec;
+import io.weir.policy.transform.format.CsvCodec;
+import io.weir.policy.transform.format.FormCodec;
+import io.weir.policy.transform.format.JsonCodec;
+import io.weir.policy.transform.format.MsgpackCodec;
+import io.weir.policy.transform.format.NdjsonCodec;
+import io.weir.policy.transform.format.ProblemXmlCodec;
+import io.weir.policy.transform.format.XmlCodec;
+import io.weir.policy.transform.format.YamlCodec;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.AcceptField;
+import io.weir.protocol.http.value.MediaType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transform: what a client sends arrives in the backend's format, what the backend answers in the client's, and both may be
+ * changed meanwhile. A body is read once and written once. Thread-safe.
+ */
+public final class TransformFilter implements Filter {
+    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
+    private static final FieldName ACCEPT = FieldName.of("accept");
+    private static final FieldName CONTENT_ENCODING = FieldName.of("content-encoding");
+    private static final FieldName[] RANGES = {FieldName.of("range"), FieldName.of("if-range")};
+
+    private final Formats formats;
+    private final Transform.@Nullable Request request;
+    private final Transform.@Nullable Response response;
+    private final List<BodyEdits> edits;
+    private final int mostBytes;
+    private final BoundedWork workers;
+    private final RequestBodies bodies;
+
+    /** @param edits for requests in this order, for responses in the reverse one */
+    public static Filter of(Transform policy, List<BodyEdits> edits, BoundedWork workers) {
+        return policy.soap()
+                .<Filter>map(soap -> new SoapFilter(policy, soap, edits, workers))
+                .orElseGet(() -> new TransformFilter(policy, edits, workers));
+    }
+
+    private TransformFilter(Transform policy, List<BodyEdits> edits, BoundedWork workers) {
+        this.formats = new Formats(policy);
+        this.request = policy.request().filter(side -> !side.accept().isEmpty()).orElse(null);
+        this.response =
+                policy.response().filter(side -> !side.offer().isEmpty()).orElse(null);
+        this.edits = List.copyOf(edits);
+        this.mostBytes = policy.bodyBytes();
+        this.workers = workers;
+        this.bodies = new RequestBodies(policy.bodyBytes(), workers);
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        if (exchange.isWebSocket()) {
+            return Outcome.CONTINUE;
+        }
+        Problem refused = answer(exchange);
+        if (refused != null) {
+            exchange.response().addHeader("Vary", "Accept");
+            return deny(exchange, refused);
+        }
+        return exchange.body().length() == 0 ? Outcome.CONTINUE : body(exchange);
+    }
+
+    /** Null: the answer can be what the client wants. */
+    private @Nullable Problem answer(FilterContext exchange) {
+        List<BodyEdit> changes = answerEdits(edits, exchange);
+        Transform.Response offer = response;
+        if (offer == null && changes.isEmpty()) {
+            return null;
+        }
+        AnswerPlan plan =
+                offer == null ? new NegotiatedAnswer(formats, "", "", changes) : plan(exchange, offer, changes);
+        if (plan == null) {
+            return TransformRefusals.NOT_ACCEPTABLE.withDetail(
+                    "It can be " + String.join(", ", offer == null ? List.of() : offer.offer()));
+        }
+        if (plan.converts()) {
+            for (FieldName range : RANGES) {
+                exchange.request().removeClientHeader(range);
+            }
+        }
+        boolean head = exchange.head().method() == Method.HEAD;
+        String id = exchange.requestId();
+        exchange.response().translate(() -> new AnswerConversion(plan, head, mostBytes, workers, id));
+        exchange.response().decode(Long.MAX_VALUE); // what is converted is bounded, what passes need not be
+        return null;
+    }
+
+    private @Nullable AnswerPlan plan(FilterContext exchange, Transform.Response offer, List<BodyEdit> changes) {
+        String accept = exchange.request().header(ACCEPT);
+        int chosen = AcceptField.choose(accept == null ? "" : accept, offer.offer());
+        if (chosen < 0) {
+            return null;
+        }
+        exchange.request().setHeader(ACCEPT, offer.from());
+        return new NegotiatedAnswer(formats, offer.offer().get(chosen), offer.from(), changes);
+    }
+
+    private Outcome body(FilterContext exchange) {
+        List<BodyEdit> changes = requestEdits(edits, exchange);
+        String said = exchange.request().header(CONTENT_TYPE);
+        MediaType type = said == null ? null : MediaType.parse(said);
+        BodyFormat own = type == null ? null : BodyFormat.of(type.essence()).orElse(null);
+        Transform.Request taken = request;
+        if (taken != null && (own == null || !takes(taken, own))) {
+            exchange.response().addHeader("Accept", accepted(taken));
+            return deny(exchange, TransformRefusals.WRONG_TYPE);
+        }
+        if (type == null || own == null) {
+            if (changes.isEmpty() || type != null && BodyFormat.isFile(type.essence())) {
+                return Outcome.CONTINUE;
+            }
+            exchange.response().addHeader("Accept", "application/json");
+            return deny(exchange, TransformRefusals.WRONG_TYPE.withDetail("It cannot be edited"));
+        }
+        BodyFormat wanted = taken == null ? own : BodyFormat.of(taken.to()).orElse(own);
+        if (own == wanted && changes.isEmpty()) {
+            return Outcome.CONTINUE;
+        }
+        String coding = exchange.request().header(CONTENT_ENCODING);
+        if (coding != null && !coding.equalsIgnoreCase("identity")) {
+            return deny(exchange, TransformRefusals.ENCODED);
+        }
+        String contentType = own == wanted || taken == null ? said : Formats.contentType(taken.to());
+        Conversion conversion = new TreeConversion(
+                formats.of(own), type.charset(), changes, formats.of(wanted), String.valueOf(contentType));
+        return bodies.convert(exchange, conversion, TransformFilter::deny);
+    }
+
+    /** In their order. */
+    static List<BodyEdit> requestEdits(List<BodyEdits> edits, FilterContext exchange) {
+        List<BodyEdit> changes = new ArrayList<>(edits.size());
+        for (BodyEdits one : edits) {
+            BodyEdit edit = one.request(exchange);
+            if (edit != null) {
+                changes.add(edit);
+            }
+        }
+        return changes;
+    }
+
+    /** The other way round. */
+    static List<BodyEdit> answerEdits(List<BodyEdits> edits, FilterContext exchange) {
+        List<BodyEdit> changes = new ArrayList<>(edits.size());
+        for (int i = edits.size() - 1; i >= 0; i--) {
+            BodyEdit edit = edits.get(i).answer(exchange);
+            if (edit != null) {
+                changes.add(edit);
+            }
+        }
+        return changes;
+    }
+
+    private static boolean takes(Transform.Request taken, BodyFormat format) {
+        if (isOf(taken.to(), format)) {
+            return true;
+        }
+        for (String type : taken.accept()) {
+            if (isOf(type, format)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isOf(String type, BodyFormat format) {
+        return BodyFormat.of(type).orElse(null) == format;
+    }
+
+    private static String accepted(Transform.Request taken) {
+        List<String> types = new ArrayList<>(taken.accept());
+        if (!types.contains(taken.to())) {
+            types.add(taken.to());
+        }
+        return String.join(", ", types);
+    }
+
+    private static Outcome deny(FilterContext exchange, Problem problem) {
+        exchange.deny(problem);
+        return Outcome.ANSWERED;
+    }
+
+    /**
+     * The client's choice among what is offered.
+     *
+     * @param chosen empty: nothing is offered, and the answer keeps its type
+     * @param edits in this order
+     */
+    private record NegotiatedAnswer(Formats formats, String chosen, String from, List<BodyEdit> edits)
+            implements AnswerPlan {
+        private static final String PROBLEM_JSON = "application/problem+json";
+        private static final String PROBLEM_XML = "application/problem+xml";
+
+        @Override
+        public @Nullable Conversion conversion(AnswerLines head) {
+            MediaType type = MediaType.parse(head.type());
+            BodyFormat own = type == null ? null : BodyFormat.of(type.essence()).orElse(null);
+            if (type == null || own == null) {
+                return null;
+            }
+            BodyFormat wanted = chosen.isEmpty() ? own : BodyFormat.of(chosen).orElse(own);
+            if (own == wanted && edits.isEmpty()) {
+                return null;
+            }
+            boolean problem =
+                    type.essence().equals(PROBLEM_JSON) || type.essence().equals(PROBLEM_XML);
+            if (problem) {
+                return problem(type, own, wanted);
+            }
+            String contentType = own == wanted ? head.type() : Formats.contentType(chosen);
+            return conversion(formats.of(own), type, formats.of(wanted), contentType);
+        }
+
+        /** Of problems there is a form in JSON and one in XML (RFC 9457, appendix B); other formats leave them as they are. */
+        private @Nullable Conversion problem(MediaType type, BodyFormat own, BodyFormat wanted) {
+            Codec xml = new ProblemXmlCodec(formats.depth());
+            if (own == BodyFormat.JSON && wanted == BodyFormat.XML) {
+                return conversion(formats.of(own), type, xml, PROBLEM_XML);
+            }
+            boolean toJson = own == BodyFormat.XML && wanted == BodyFormat.JSON;
+            return toJson ? conversion(xml, type, formats.of(wanted), PROBLEM_JSON) : null;
+        }
+
+        private Conversion conversion(Codec reads, MediaType type, Codec writes, String contentType) {
+            return new TreeConversion(reads, type.charset(), edits, writes, contentType);
+        }
+
+        @Override
+        public boolean converts() {
+            return !edits.isEmpty() || !BodyFormat.of(chosen).equals(BodyFormat.of(from));
+        }
+
+        @Override
+        public String vary() {
+            return chosen.isEmpty() ? "" : "Vary: Accept\r\n";
+        }
+    }
+
+    /** The formats as one policy has them. Thread-safe. */
+    private static final class Formats {
+        private final Transform.Xml xml;
+        private final Transform.Types form;
+        private final Transform.Csv csv;
+        private final int depth;
+
+        Formats(Transform policy) {
+            this.xml = policy.xml();
+            this.form = policy.form();
+            this.csv = policy.csv();
+            this.depth = policy.depth();
+        }
+
+        int depth() {
+            return depth;
+        }
+
+        Codec of(BodyFormat format) {
+            return switch (format) {
+                case JSON -> new JsonCodec(depth);
+                case XML -> new XmlCodec(xml, depth);
+                case NDJSON -> new NdjsonCodec(depth);
+                case YAML -> new YamlCodec(depth);
+                case CBOR -> new CborCodec(depth);
+                case MSGPACK -> new MsgpackCodec(depth);
+                case FORM -> new FormCodec(form, depth);
+                case CSV -> new CsvCodec(csv);
+            };
+        }
+
+        /** With the encoding, where it is not clear by itself. */
+        static String contentType(String type) {
+            boolean text = BodyFormat.of(type)
+                    .filter(format -> format == BodyFormat.XML || format == BodyFormat.CSV)
+                    .isPresent();
+            return text ? type + "; charset=utf-8" : type;
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.weir.policy.transform;
+
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.Stage;
+import java.util.List;
+import java.util.function.Function;
+
+/** Registers the policy {@code transform}. */
+public final class TransformModule implements PolicyModule {
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                "transform",
+                Transform.class,
+                "a mapping such as { request: { accept: [application/xml], to: application/json } }",
+                TransformReader::read,
+                Rule.ONCE_PER_ROUTE,
+                Rule.NEEDS_UPSTREAM,
+                Rule.NOT_WITH_GRPC,
+                Rule.CHANGES_BODIES));
+    }
+
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        BoundedWork workers = gateway.workers(32);
+        Function<Transform, Filter> factory = policy ->
+                TransformFilter.of(policy, DocumentEdits.of(policy).stream().toList(), workers);
+        filters.perPolicy(Stage.TRANSFORM, Transform.class, factory);
+        filters.perPolicy(Stage.BACKEND_TRANSFORM, Transform.class, factory);
+    }
+}

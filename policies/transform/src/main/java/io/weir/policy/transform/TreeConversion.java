@@ -1,0 +1,55 @@
+package io.weir.policy.transform;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.policy.transform.format.BodyFault;
+import io.weir.policy.transform.format.Codec;
+import io.weir.policy.transform.format.CsvCodec;
+import io.weir.policy.transform.format.ItemReader;
+import io.weir.policy.transform.format.JsonCodec;
+import io.weir.policy.transform.format.NdjsonCodec;
+import io.weir.policy.transform.format.Records;
+import io.weir.policy.transform.format.TextBytes;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Read once, changed, written once.
+ *
+ * @param charset of what is read, lower case; empty: not said
+ * @param edits in this order
+ */
+record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to, String contentType)
+        implements Conversion {
+    @Override
+    public int mostOnLoop() {
+        return edits.stream().anyMatch(BodyEdit::takesLong) ? -1 : SMALL;
+    }
+
+    @Override
+    public Converted convert(byte[] body, int status) throws BodyFault {
+        JsonNode tree = from.read(body, charset);
+        for (BodyEdit edit : edits) {
+            tree = edit.edit(tree, status);
+        }
+        return new Converted(status, contentType, to.write(tree));
+    }
+
+    @Override
+    public Optional<Streaming> streaming() {
+        boolean toLines = to instanceof NdjsonCodec;
+        if (!edits.isEmpty() || !TextBytes.isUtf8(charset) || !toLines && !(to instanceof JsonCodec)) {
+            return Optional.empty();
+        } else if (from instanceof CsvCodec csv) {
+            return Optional.of(new Streaming(Records.Form.CSV, csv::items, toLines));
+        } else if (toLines && from instanceof JsonCodec json) {
+            return Optional.of(new Streaming(Records.Form.ARRAY, () -> texts(json), true));
+        } else if (from instanceof NdjsonCodec && to instanceof JsonCodec json) {
+            return Optional.of(new Streaming(Records.Form.LINES, () -> texts(json), false));
+        }
+        return Optional.empty();
+    }
+
+    private static ItemReader texts(JsonCodec json) {
+        return text -> List.of(json.read(text, ""));
+    }
+}

@@ -1,0 +1,5 @@
+/** The policy {@code transform}. Start with {@code TransformModule}. */
+@NullMarked
+package io.weir.policy.transform;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,258 @@
+package io.weir.policy.validate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.json.JsonEncoding;
+import io.weir.config.json.JsonLimits;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.value.MediaType;
+import io.weir.protocol.http.value.PercentEncoding;
+import io.weir.protocol.http.value.QueryParameter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what bodies an operation takes. */
+final class ContentReader {
+    private ContentReader() {}
+
+    /**
+     * A kind of body before its schema is compiled.
+     *
+     * @param schema where it is; null: bodies of the type are not looked into
+     */
+    private record Kind(String type, Form form, @Nullable String schema) {}
+
+    private enum Form {
+        JSON,
+        FORM,
+        ANY
+    }
+
+    /** What an operation takes before its schemas are compiled. */
+    record Draft(boolean required, List<Kind> kinds) {
+        List<String> schemas() {
+            List<String> schemas = new ArrayList<>();
+            for (Kind kind : kinds) {
+                if (kind.schema() != null) {
+                    schemas.add(kind.schema());
+                }
+            }
+            return schemas;
+        }
+
+        BodyContent compile(JsonNode document, SchemaCompiler compiler, JsonLimits limits) throws SchemaException {
+            FormReader forms = new FormReader(document);
+            List<BodyContent.Kind> compiled = new ArrayList<>();
+            for (Kind kind : kinds) {
+                String at = kind.schema();
+                BodySchema schema = at == null ? null : compiler.at(at);
+                BodyCheck check = null;
+                if (kind.form() == Form.JSON) {
+                    check = new JsonCheck(limits, schema);
+                } else if (kind.form() == Form.FORM && at != null && schema != null) {
+                    check = new FormCheck(forms.members(at), schema, limits);
+                }
+                compiled.add(new BodyContent.Kind(kind.type(), check));
+            }
+            return new BodyContent(required, compiled);
+        }
+    }
+
+    static Draft read(ContractTree tree, ContractTree.Place operation, List<String> unchecked) throws SchemaException {
+        if (!operation.node().has("requestBody")) {
+            return new Draft(false, List.of());
+        }
+        ContractTree.Place body = tree.follow(Pointers.child(operation.pointer(), "requestBody"));
+        String pointer = Pointers.child(body.pointer(), "content");
+        if (!(body.node().get("content") instanceof ObjectNode content) || content.isEmpty()) {
+            throw new SchemaException(pointer, "names no media type");
+        }
+        List<Kind> kinds = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> one : content.properties()) {
+            kinds.add(kind(tree, one.getKey(), Pointers.child(pointer, one.getKey()), unchecked));
+        }
+        return new Draft(body.node().path("required").asBoolean(), kinds);
+    }
+
+    private static Kind kind(ContractTree tree, String name, String pointer, List<String> unchecked)
+            throws SchemaException {
+        MediaType type = MediaType.parse(name.toLowerCase(Locale.ROOT));
+        if (type == null) {
+            throw new SchemaException(pointer, "is no media type");
+        }
+        ContractTree.Place place = tree.follow(pointer);
+        JsonNode schema = place.node().get("schema");
+        String at = Pointers.child(place.pointer(), "schema");
+        boolean range = type.essence().endsWith("/*");
+        if (unchecked.contains(type.essence())) {
+            return new Kind(type.essence(), Form.ANY, null);
+        }
+        if (type.isJson() && !range) {
+            return new Kind(type.essence(), Form.JSON, schema == null ? null : at);
+        }
+        if (place.node().has("encoding")) {
+            throw new SchemaException(Pointers.child(place.pointer(), "encoding"), "is not supported");
+        }
+        if (type.isForm() && schema != null) {
+            return new Kind(type.essence(), Form.FORM, at);
+        }
+        if (schema != null && !saysNothing(schema)) {
+            throw new SchemaException(
+                    at,
+                    "says more of a body than can be checked of " + type.essence()
+                            + "; name it in unchecked to let it pass");
+        }
+        return new Kind(type.essence(), Form.ANY, null);
+    }
+
+    /** Any bytes are a text: {@code type: string} with nothing but annotations, which is how OpenAPI says "raw". */
+    private static boolean saysNothing(JsonNode schema) {
+        if (schema.isBoolean()) {
+            return schema.booleanValue();
+        }
+        for (var names = schema.fieldNames(); names.hasNext(); ) {
+            String name = names.next();
+            boolean annotation = List.of(
+                            "format",
+                            "description",
+                            "title",
+                            "example",
+                            "examples",
+                            "contentMediaType",
+                            "contentEncoding",
+                            "default")
+                    .contains(name);
+            if (!annotation
+                    && !(name.equals("type") && schema.get("type").asText().equals("string"))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Finds out what the fields of a form stand for. After {@link SchemaReview}. */
+    private static final class FormReader {
+        private static final Set<String> PLAIN = Set.of("string", "number", "integer", "boolean");
+
+        private final JsonNode document;
+        private final SchemaTypes types;
+
+        FormReader(JsonNode document) {
+            this.document = document;
+            types = new SchemaTypes(document);
+        }
+
+        /** @throws SchemaException at a member that a form cannot have */
+        Map<String, FormCheck.Member> members(String pointer) throws SchemaException {
+            Map<String, FormCheck.Member> members = new HashMap<>();
+            collect(pointer, members);
+            return members;
+        }
+
+        private void collect(String pointer, Map<String, FormCheck.Member> members) throws SchemaException {
+            if (!(Pointers.find(document, pointer) instanceof ObjectNode schema)) {
+                return;
+            }
+            if (schema.has("$ref")) {
+                collect(schema.get("$ref").asText().substring(1), members);
+            }
+            for (int i = 0; i < schema.path("allOf").size(); i++) {
+                collect(Pointers.child(Pointers.child(pointer, "allOf"), i), members);
+            }
+            String properties = Pointers.child(pointer, "properties");
+            for (Iterator<String> names = schema.path("properties").fieldNames(); names.hasNext(); ) {
+                String name = names.next();
+                members.put(name, member(Pointers.child(properties, name)));
+            }
+        }
+
+        private FormCheck.Member member(String pointer) throws SchemaException {
+            Set<String> own = types.of(pointer);
+            boolean array = own.contains("array");
+            Set<String> plain = new TreeSet<>(array ? types.of(types.items(pointer)) : own);
+            plain.remove("null");
+            if (array && own.size() > 1 || plain.size() != 1 || !PLAIN.containsAll(plain)) {
+                throw new SchemaException(pointer, "is of types " + own + ", which fields of a form cannot be here");
+            }
+            return new FormCheck.Member(array, plain);
+        }
+    }
+
+    /**
+     * A form ({@code application/x-www-form-urlencoded}): an object whose members are what its fields stand for.
+     *
+     * @param members by name; those that are not described are texts
+     */
+    private record FormCheck(Map<String, Member> members, BodySchema schema, JsonLimits limits) implements BodyCheck {
+        private static final Member TEXT = new Member(false, Set.of("string"));
+        private static final Problem BROKEN = Refusals.BAD_BODY.withDetail("The form is not encoded as it should be");
+        private static final Problem JSON = Refusals.BAD_BODY.withDetail(JsonEncoding.SENT_AS_FORM);
+        private static final Problem TOO_LARGE = Refusals.BAD_BODY.withDetail("The form has more than it may have");
+
+        /**
+         * A field of the form.
+         *
+         * @param array it may be there any number of times
+         * @param types of its value, or of its items
+         */
+        record Member(boolean array, Set<String> types) {}
+
+        @Override
+        public @Nullable Problem check(byte[] body, long mostSteps) {
+            ObjectNode form = JsonNodeFactory.instance.objectNode();
+            String text = new String(body, StandardCharsets.ISO_8859_1);
+            if (JsonEncoding.isSentAsForm(text)) {
+                return JSON;
+            }
+            for (QueryParameter field : QueryParameter.in(text)) {
+                Problem problem = field.isEmpty() ? null : add(form, field);
+                if (problem != null) {
+                    return problem;
+                }
+            }
+            return JsonCheck.hold(form, schema, mostSteps);
+        }
+
+        private @Nullable Problem add(ObjectNode form, QueryParameter field) {
+            String name = PercentEncoding.decode(field.name(), true);
+            String value = PercentEncoding.decode(field.value(), true);
+            if (name == null || value == null) {
+                return BROKEN;
+            }
+            boolean large = name.length() > limits.name() || value.length() > limits.string();
+            if (large || form.size() >= limits.members() && !form.has(name)) {
+                return TOO_LARGE;
+            }
+            Member member = members.getOrDefault(name, TEXT);
+            List<JsonNode> candidates = TextValue.candidates(value, member.types());
+            return put(form, name, candidates.get(0), member.array());
+        }
+
+        /** What is there twice without being an array is an array nevertheless, and no good for the schema. */
+        private @Nullable Problem put(ObjectNode form, String name, JsonNode value, boolean array) {
+            JsonNode known = form.get(name);
+            if (known instanceof ArrayNode items) {
+                items.add(value);
+                return items.size() > limits.items() ? TOO_LARGE : null;
+            }
+            if (known != null) {
+                form.putArray(name).add(known).add(value);
+            } else if (array) {
+                form.putArray(name).add(value);
+            } else {
+                form.set(name, value);
+            }
+            return null;
+        }
+    }
+}

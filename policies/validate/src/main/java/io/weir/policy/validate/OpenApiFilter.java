@@ -1,0 +1,174 @@
+package io.weir.policy.validate;
+
+import io.weir.policy.api.Filter;
+import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.support.ContentEncoding;
+import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.Problem.Fault;
+import io.weir.protocol.http.RequestHead;
+import io.weir.protocol.http.value.Cookies;
+import io.weir.protocol.http.value.MediaType;
+import io.weir.protocol.http.value.PercentEncoding;
+import io.weir.protocol.http.value.QueryParameter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Validate, by an OpenAPI description: path and method, then parameters, then the body. */
+final class OpenApiFilter implements Filter {
+    private final ContractPaths paths;
+    private final BodyChecks checks;
+
+    OpenApiFilter(ContractPaths paths, BodyChecks checks) {
+        this.paths = paths;
+        this.checks = checks;
+    }
+
+    @Override
+    public Outcome onRequest(FilterContext exchange) {
+        RequestHead head = exchange.head();
+        ContractPaths.Match match = paths.find(head.text(head.pathStart(), head.pathEnd()));
+        if (match == null) {
+            return deny(exchange, Refusals.NO_PATH);
+        }
+        ContractReader.Operation operation = match.operation(head.method());
+        if (operation == null) {
+            exchange.response().addHeader("Allow", match.allow());
+            return deny(exchange, Refusals.NO_METHOD);
+        }
+        List<Fault> faults = parameters(operation, new RequestValues(head, match));
+        if (!faults.isEmpty()) {
+            return deny(exchange, Refusals.BAD_PARAMETERS.withErrors(faults));
+        }
+        return body(exchange, operation.content());
+    }
+
+    private static List<Fault> parameters(ContractReader.Operation operation, RequestValues values) {
+        List<Fault> faults = new ArrayList<>();
+        for (Parameter parameter : operation.parameters()) {
+            List<String> texts = values.of(parameter);
+            faults.addAll(
+                    texts == null
+                            ? List.of(parameter.fault("", "is not encoded as it should be"))
+                            : parameter.check(texts));
+        }
+        return faults.size() <= BodySchema.MAX_FAULTS ? faults : faults.subList(0, BodySchema.MAX_FAULTS);
+    }
+
+    private Outcome body(FilterContext exchange, BodyContent content) {
+        RequestHead head = exchange.head();
+        if (exchange.body().length() == 0) {
+            return content.required() ? deny(exchange, Refusals.NO_BODY) : Outcome.CONTINUE;
+        }
+        if (content.kinds().isEmpty()) {
+            return deny(exchange, Refusals.NO_BODY_TAKEN);
+        }
+        if (ContentEncoding.isCoded(exchange)) {
+            exchange.response().addHeader("Accept-Encoding", "identity");
+            return deny(exchange, Refusals.ENCODED);
+        }
+        MediaType type = MediaType.of(head);
+        BodyContent.Kind kind = type == null ? null : content.kind(type);
+        if (kind == null || kind.check() != null && type != null && !type.isUtf8()) {
+            exchange.response().addHeader("Accept", content.accepted());
+            return deny(exchange, Refusals.WRONG_TYPE);
+        }
+        BodyCheck check = kind.check();
+        return check == null ? Outcome.CONTINUE : checks.check(exchange, check);
+    }
+
+    private static Outcome deny(FilterContext exchange, Problem problem) {
+        exchange.deny(problem);
+        return Outcome.ANSWERED;
+    }
+
+    /** The values of one request's parameters, as texts. One use. */
+    private static final class RequestValues {
+        private final RequestHead head;
+        private final ContractPaths.Match match;
+        private @Nullable Map<String, List<String>> query;
+
+        RequestValues(RequestHead head, ContractPaths.Match match) {
+            this.head = head;
+            this.match = match;
+        }
+
+        /** Null: an escape is broken, or what is encoded is not UTF-8. Empty: it is not there. */
+        @Nullable
+        List<String> of(Parameter parameter) {
+            return switch (parameter.in()) {
+                case PATH -> decoded(raw(match.template().value(match.segments(), parameter.name())), parameter, false);
+                case QUERY -> decoded(query(parameter.name()), parameter, true);
+                case COOKIE -> decoded(cookies(parameter.name()), parameter, false);
+                case HEADER -> fields(parameter);
+            };
+        }
+
+        private static List<String> raw(@Nullable String text) {
+            return text == null ? List.of() : List.of(text);
+        }
+
+        /** Two of them when there are more: which one a backend takes nobody knows. */
+        private List<String> cookies(String name) {
+            String first = Cookies.value(head, name);
+            return first != null && Cookies.isRepeated(head, name) ? List.of(first, first) : raw(first);
+        }
+
+        /** Commas that are encoded are not between items. */
+        private static @Nullable List<String> decoded(List<String> raw, Parameter parameter, boolean plus) {
+            List<String> decoded = new ArrayList<>(raw.size());
+            boolean apart = parameter.array() && !parameter.exploded();
+            if (apart && raw.size() > 1) {
+                return null;
+            }
+            for (String text : raw) {
+                for (String item : apart ? text.split(",", -1) : new String[] {text}) {
+                    String value = PercentEncoding.decode(item, plus);
+                    if (value == null) {
+                        return null;
+                    }
+                    decoded.add(value);
+                }
+            }
+            return decoded;
+        }
+
+        private List<String> fields(Parameter parameter) {
+            FieldName name = FieldName.of(parameter.name());
+            List<String> values = new ArrayList<>();
+            for (int i = head.indexOf(name, 0); i >= 0; i = head.indexOf(name, i + 1)) {
+                String value = head.text(head.valueStart(i), head.valueEnd(i));
+                if (parameter.array()) {
+                    Arrays.stream(value.split(",", -1)).map(String::strip).forEach(values::add);
+                } else {
+                    values.add(value);
+                }
+            }
+            return values;
+        }
+
+        private List<String> query(String name) {
+            Map<String, List<String>> known = query;
+            if (known == null) {
+                known = split(head.text(head.queryStart(), head.queryEnd()));
+                query = known;
+            }
+            return known.getOrDefault(name, List.of());
+        }
+
+        private static Map<String, List<String>> split(String text) {
+            Map<String, List<String>> values = new HashMap<>();
+            for (QueryParameter pair : QueryParameter.in(text)) {
+                String name = PercentEncoding.decode(pair.name(), true);
+                if (name != null && !pair.isEmpty()) {
+                    values.computeIfAbsent(name, key -> new ArrayList<>()).add(pair.value());
+                }
+            }
+            return values;
+        }
+    }
+}

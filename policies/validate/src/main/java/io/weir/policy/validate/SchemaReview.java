@@ -1,0 +1,264 @@
+package io.weir.policy.validate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.Error;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks over the schemas of a document before they are compiled, and refuses what could not be validated as it says: what the
+ * meta-schema does not allow, references that leave the document or lead nowhere or round in circles, patterns that could take
+ * forever, keywords of older drafts, which mean nothing any more. References are rewritten to the one form {@code #/a/b}: in
+ * a document that is one resource, {@code $dynamicRef} and anchors come to the same. One use, one thread.
+ */
+final class SchemaReview {
+    private static final Map<String, String> OUTDATED = Map.of(
+            "dependencies", "dependentRequired or dependentSchemas",
+            "additionalItems", "items beside prefixItems",
+            "$recursiveRef", "$dynamicRef",
+            "$recursiveAnchor", "$dynamicAnchor");
+    private static final int MAX_SCHEMAS = 20_000;
+
+    private final JsonNode document;
+    private final Faults faults;
+    private final Map<String, String> anchors = new HashMap<>();
+    private final Set<String> seen = new HashSet<>();
+    private final Deque<String> waiting = new ArrayDeque<>();
+    private final SchemaLoops loops = new SchemaLoops();
+
+    /** @param document its schemas are changed: references are rewritten, {@code $id} and {@code $schema} are removed */
+    SchemaReview(JsonNode document, Faults faults) throws SchemaException {
+        this.document = document;
+        this.faults = faults;
+        findAnchors(document, "");
+    }
+
+    private void findAnchors(JsonNode node, String pointer) throws SchemaException {
+        for (String keyword : List.of("$anchor", "$dynamicAnchor")) {
+            JsonNode anchor = node.isObject() ? node.get(keyword) : null;
+            if (anchor != null && anchor.isTextual() && anchors.put(anchor.textValue(), pointer) != null) {
+                throw new SchemaException(Pointers.child(pointer, keyword), "the anchor is there twice");
+            }
+        }
+        if (node instanceof ObjectNode object) {
+            for (Map.Entry<String, JsonNode> member : object.properties()) {
+                findAnchors(member.getValue(), Pointers.child(pointer, member.getKey()));
+            }
+        }
+        for (int i = 0; node.isArray() && i < node.size(); i++) {
+            findAnchors(node.get(i), Pointers.child(pointer, i));
+        }
+    }
+
+    /** Looks over a schema, and whatever it refers to. */
+    void schema(String pointer) {
+        faults.attempt(() -> meta(pointer));
+        waiting.add(pointer);
+        for (String next = waiting.poll(); next != null; next = waiting.poll()) {
+            String at = next;
+            faults.attempt(() -> look(at));
+        }
+    }
+
+    /** To be called when all schemas were looked over. */
+    void end() {
+        faults.attempt(loops::check);
+    }
+
+    private void meta(String pointer) throws SchemaException {
+        JsonNode schema = Pointers.find(document, pointer);
+        if (schema == null) {
+            throw new SchemaException(pointer, "there is nothing");
+        }
+        if (!seen.contains(pointer)) {
+            MetaSchema.check(schema, pointer);
+        }
+    }
+
+    private void look(String pointer) throws SchemaException {
+        if (!seen.add(pointer) || !(Pointers.find(document, pointer) instanceof ObjectNode schema)) {
+            return;
+        }
+        if (seen.size() > MAX_SCHEMAS) {
+            throw new SchemaException(pointer, "there are more than " + MAX_SCHEMAS + " schemas");
+        }
+        outdated(schema, pointer);
+        identity(schema, pointer);
+        patterns(schema, pointer);
+        references(schema, pointer);
+        SchemaParts.each(schema, pointer, (part, same) -> {
+            waiting.add(part);
+            if (same) {
+                loops.leads(pointer, part);
+            }
+        });
+    }
+
+    private static void outdated(ObjectNode schema, String pointer) throws SchemaException {
+        for (Map.Entry<String, String> keyword : OUTDATED.entrySet()) {
+            if (schema.has(keyword.getKey())) {
+                throw new SchemaException(
+                        Pointers.child(pointer, keyword.getKey()),
+                        "is a keyword of older drafts; 2020-12 has " + keyword.getValue());
+            }
+        }
+    }
+
+    private static void identity(ObjectNode schema, String pointer) throws SchemaException {
+        JsonNode dialect = schema.remove("$schema");
+        if (dialect != null && !MetaSchema.isDialect(dialect.asText())) {
+            throw new SchemaException(Pointers.child(pointer, "$schema"), "is not JSON Schema 2020-12");
+        }
+        if (schema.remove("$id") != null && !pointer.isEmpty()) {
+            throw new SchemaException(
+                    Pointers.child(pointer, "$id"), "schemas within a schema cannot have an identity of their own");
+        }
+    }
+
+    private static void patterns(ObjectNode schema, String pointer) throws SchemaException {
+        JsonNode pattern = schema.get("pattern");
+        if (pattern != null) {
+            pattern(pattern.asText(), Pointers.child(pointer, "pattern"));
+        }
+        if (schema.get("patternProperties") instanceof ObjectNode patterns) {
+            for (Map.Entry<String, JsonNode> member : patterns.properties()) {
+                String at = Pointers.child(pointer, "patternProperties");
+                pattern(member.getKey(), Pointers.child(at, member.getKey()));
+            }
+        }
+    }
+
+    private static void pattern(String pattern, String pointer) throws SchemaException {
+        try {
+            SafePattern.of(pattern);
+        } catch (IllegalArgumentException e) {
+            throw new SchemaException(pointer, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void references(ObjectNode schema, String pointer) throws SchemaException {
+        List<String> targets = new ArrayList<>();
+        for (String keyword : List.of("$ref", "$dynamicRef")) {
+            JsonNode reference = schema.remove(keyword);
+            if (reference != null) {
+                targets.add(target(reference.asText(), Pointers.child(pointer, keyword)));
+            }
+        }
+        for (String target : targets) {
+            meta(target);
+            waiting.add(target);
+            loops.leads(pointer, target);
+            if (schema.has("$ref")) {
+                schema.withArray("allOf").addObject().put("$ref", "#" + target);
+            } else {
+                schema.put("$ref", "#" + target);
+            }
+        }
+    }
+
+    private String target(String reference, String pointer) throws SchemaException {
+        if (!reference.startsWith("#")) {
+            throw new SchemaException(pointer, "leads out of the document; nothing is fetched");
+        }
+        @Nullable String target = Pointers.of(reference);
+        String found = target == null ? anchors.get(reference.substring(1)) : target;
+        if (found == null || Pointers.find(document, found) == null) {
+            throw new SchemaException(pointer, "leads nowhere");
+        }
+        return found;
+    }
+
+    /** What JSON Schema 2020-12 says of schemas themselves: loaded when the first one is compiled, from the library. */
+    private static final class MetaSchema {
+        private static final String ID = "https://json-schema.org/draft/2020-12/schema";
+        private static final long STEPS = 50_000_000;
+
+        private MetaSchema() {}
+
+        private static final class Loaded {
+            static final Schema SCHEMA = SchemaRegistry.withDefaultDialect(
+                            SpecificationVersion.DRAFT_2020_12,
+                            builder -> builder.schemaRegistryConfig(SchemaCompiler.CONFIG))
+                    .getSchema(SchemaLocation.of(ID));
+        }
+
+        static boolean isDialect(String id) {
+            return id.equals(ID) || id.equals(ID + "#");
+        }
+
+        /** @throws SchemaException at the first place that is no schema */
+        static void check(JsonNode schema, String pointer) throws SchemaException {
+            Steps steps = new Steps(STEPS, 1);
+            boolean ended = steps.take(() -> Loaded.SCHEMA.validate(steps, schema));
+            if (!ended) {
+                throw new SchemaException(pointer, "is too large to be looked over");
+            }
+            for (Error error : steps.found()) {
+                String at = error.getInstanceLocation().toString();
+                throw new SchemaException(
+                        pointer + at,
+                        "is no JSON Schema 2020-12: " + SchemaFaults.of(error).detail());
+            }
+        }
+    }
+
+    /** Which schemas lead to which for the same value. Round in circles is nonsense (2020-12 §9.4.1), and would not end. */
+    private static final class SchemaLoops {
+        private final Map<String, List<String>> leads = new LinkedHashMap<>();
+
+        void leads(String from, String to) {
+            leads.computeIfAbsent(from, key -> new ArrayList<>()).add(to);
+        }
+
+        /** @throws SchemaException at a schema that leads back to itself */
+        void check() throws SchemaException {
+            Set<String> done = new HashSet<>();
+            for (String start : leads.keySet()) {
+                follow(start, done);
+            }
+        }
+
+        /** Depth first, without recursion: chains may be long. */
+        private void follow(String start, Set<String> done) throws SchemaException {
+            Map<String, Iterator<String>> open = new HashMap<>();
+            Deque<String> way = new ArrayDeque<>();
+            enter(start, open, way);
+            while (!way.isEmpty()) {
+                String at = way.getLast();
+                Iterator<String> rest = open.getOrDefault(at, List.<String>of().iterator());
+                if (!rest.hasNext()) {
+                    way.removeLast();
+                    open.remove(at);
+                    done.add(at);
+                    continue;
+                }
+                String next = rest.next();
+                if (open.containsKey(next)) {
+                    throw new SchemaException(next, "refers to itself, round in a circle");
+                }
+                if (!done.contains(next)) {
+                    enter(next, open, way);
+                }
+            }
+        }
+
+        private void enter(String pointer, Map<String, Iterator<String>> open, Deque<String> way) {
+            open.put(pointer, leads.getOrDefault(pointer, List.of()).iterator());
+            way.addLast(pointer);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.weir.policy.validate;
+
+import io.weir.config.model.GatewayDocument;
+import io.weir.config.parse.Check;
+import io.weir.config.parse.PolicyKind;
+import io.weir.config.parse.PolicyKind.Rule;
+import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.PolicyModule;
+import io.weir.policy.api.Stage;
+import java.util.List;
+
+/** Registers the policy {@code validate}. */
+public final class ValidateModule implements PolicyModule {
+    @Override
+    public List<PolicyKind<?>> kinds() {
+        return List.of(PolicyKind.of(
+                "validate",
+                Validation.class,
+                "a mapping such as { schema: \"file:order.schema.json\" }",
+                ValidateReader::read,
+                Rule.GUARDS));
+    }
+
+    @Override
+    public void addFilters(Filters filters, Gateway gateway) {
+        BoundedWork workers = gateway.workers(32);
+        filters.perPolicy(
+                Stage.VALIDATE, Validation.class, policy -> ValidationFilters.of(policy, gateway.files(), workers));
+    }
+
+    @Override
+    public Check.Findings checkFiles(GatewayDocument configuration, DocumentFiles files) {
+        return ContractFiles.of(configuration, files);
+    }
+}

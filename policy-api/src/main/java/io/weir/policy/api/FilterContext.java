@@ -1,0 +1,124 @@
+package io.weir.policy.api;
+
+import io.weir.config.model.Rewrite;
+import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A request and its response, as a filter sees them. Only to be used on the event loop of the request. */
+public interface FilterContext {
+    /** Method, target and headers as the client sent them. */
+    RequestHead head();
+
+    RouteInfo route();
+
+    /** The path parameters. */
+    RouteMatch match();
+
+    /** {@link System#nanoTime} when the head was complete. */
+    long nowNanos();
+
+    /** The id that the access log, the backend and the client get. */
+    String requestId();
+
+    /** The client's TLS connection; null without TLS. */
+    @Nullable
+    ClientTls tls();
+
+    /** Whether the client used TLS, to this gateway or to a trusted proxy in front of it. */
+    boolean isSecure();
+
+    /** Whether the request is a valid WebSocket handshake on a route that forwards. */
+    boolean isWebSocket();
+
+    /** Null until the client is authenticated. */
+    @Nullable
+    Identity identity();
+
+    /** The consumer of {@link #identity}, or null. */
+    default @Nullable ConsumerPlan consumer() {
+        Identity known = identity();
+        return known == null ? null : known.consumer();
+    }
+
+    void identify(Identity identity);
+
+    /** The request that the backend will get. */
+    UpstreamRequest request();
+
+    RequestBody body();
+
+    /** The response that the client will get. */
+    ClientResponse response();
+
+    Log log();
+
+    Background background();
+
+    /** Rejects the request with a problem response. The filter then returns {@link Filter.Outcome#ANSWERED}. */
+    void deny(Problem problem);
+
+    /** The event loop of the request. Work that was done elsewhere returns here before it calls {@link #resume}. */
+    Executor loop();
+
+    /** Delivers the outcome of a filter that returned {@link Filter.Outcome#WAIT}. Does nothing if the request has ended. */
+    void resume(Filter.Outcome outcome);
+
+    /** The route that matched, or the version of an API. */
+    interface RouteInfo {
+        /** The route's name, or {@code api/version}. */
+        String name();
+
+        @Nullable
+        String api();
+
+        @Nullable
+        String version();
+
+        /** In the order of {@link RouteMatch}. */
+        List<String> parameterNames();
+
+        Optional<Rewrite> rewrite();
+
+        /** The longest time that one attempt may take until the response head arrives. */
+        long maxResponseNanos();
+    }
+
+    /** Details for the access log and metrics. Clients do not see them. */
+    interface Log {
+        void denialReason(DenialReason reason);
+
+        void cache(String outcome);
+
+        /** A GraphQL operation, such as {@code query Orders}. */
+        void operation(String operation);
+
+        /** The content coding of the response, and its size before and after compression. */
+        void compression(String coding, long plainBytes, long codedBytes);
+    }
+
+    /** Work that runs on the same event loop and may outlive the request. */
+    interface Background {
+        /**
+         * Repeats the request as a GET without a client. The filters after the calling one run for it.
+         *
+         * @param instead runs in place of the calling filter; it may wait, and watch the response
+         */
+        void repeat(Function<FilterContext, Filter.Outcome> instead);
+
+        /**
+         * Sends a request to the cache of another node. The callback is never called within this call.
+         *
+         * @param request the whole head of a GET
+         * @param timeout until the response head, or the next interim response
+         */
+        void askPeer(PeerBook.CachePeer peer, byte[] request, Duration timeout, PeerAnswer callback);
+
+        void schedule(Duration delay, Runnable task);
+    }
+}

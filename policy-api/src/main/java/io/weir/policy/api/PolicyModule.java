@@ -1,0 +1,63 @@
+package io.weir.policy.api;
+
+import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.Policy;
+import io.weir.config.parse.Check;
+import io.weir.config.parse.PolicyKind;
+import io.weir.protocol.http.FieldName;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Registers kinds of policies: their names, readers and rules in {@link #kinds}, their filters in {@link #addFilters}. The node
+ * finds a module by its line in {@code META-INF/services/io.weir.config.parse.PolicyKind$Provider}.
+ */
+public interface PolicyModule extends PolicyKind.Provider {
+    static List<PolicyModule> all() {
+        return PolicyKind.providers().stream().map(PolicyModule.class::cast).toList();
+    }
+
+    /** Called for each configuration that is compiled. Factories may block, and may throw {@link StagingException}. */
+    void addFilters(Filters filters, Gateway gateway);
+
+    /** For {@code weir check}: examines the files that a valid configuration refers to. */
+    default Check.Findings checkFiles(GatewayDocument configuration, DocumentFiles files) {
+        return new Check.Findings(List.of(), List.of());
+    }
+
+    /** Called when a node starts. Only the module that caches responses returns something. */
+    default Optional<Caches> openCaches(Path dataDir) {
+        return Optional.empty();
+    }
+
+    /** Takes the filter factories. Filters of one stage run in the order in which they were added, the node's own first. */
+    interface Filters {
+        /** One filter for each policy of the type, shared by all routes that have the policy. */
+        <P extends Policy> void perPolicy(Stage stage, Class<P> type, Function<P, Filter> factory);
+
+        /** One filter for each policy of the type on each route. */
+        <P extends Policy> void perRoute(Stage stage, Class<P> type, BiFunction<P, RouteRules, Filter> factory);
+
+        /** Asked for every route, whatever policies it has. */
+        void anyRoute(Stage stage, Function<RouteRules, Optional<Filter>> factory);
+    }
+
+    /** The services of the gateway. */
+    interface Gateway {
+        GatewayDocument configuration();
+
+        DocumentFiles files();
+
+        /** A new queue for work that takes too long for an event loop. */
+        BoundedWork workers(int maxWaiting);
+
+        /** The result of {@link #openCaches}. */
+        Caches caches();
+
+        /** The headers in which backends get the client's identity. */
+        FieldName[] identityHeaders();
+    }
+}

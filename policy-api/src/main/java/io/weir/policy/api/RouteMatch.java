@@ -1,0 +1,67 @@
+package io.weir.policy.api;
+
+import io.weir.protocol.http.Captures;
+
+/** Scratch space of one match: path parameters as ranges of the head's buffer. One per connection, never shared. */
+public final class RouteMatch implements Captures {
+    private static final int MAX_PARAMETERS = 16;
+
+    private final int[] starts = new int[MAX_PARAMETERS];
+    private final int[] ends = new int[MAX_PARAMETERS];
+    private int parameters;
+    private int rest;
+    private int allowedMethods;
+
+    @Override
+    public void clear() {
+        parameters = 0;
+        rest = -1;
+        allowedMethods = 0;
+    }
+
+    @Override
+    public void truncate(int count) {
+        parameters = count;
+    }
+
+    @Override
+    public void addParameter(int start, int end) {
+        if (parameters < MAX_PARAMETERS) {
+            starts[parameters] = start;
+            ends[parameters++] = end;
+        }
+    }
+
+    @Override
+    public int parameters() {
+        return parameters;
+    }
+
+    public int start(int parameter) {
+        return starts[parameter];
+    }
+
+    public int end(int parameter) {
+        return ends[parameter];
+    }
+
+    @Override
+    public void rest(int start) {
+        rest = start;
+    }
+
+    /** Where the path goes on that {@code /**} stands for, with its slash; the path's end where nothing follows; -1: there is none. */
+    public int rest() {
+        return rest;
+    }
+
+    @Override
+    public void allow(int methodBits) {
+        allowedMethods |= methodBits;
+    }
+
+    /** Zero: no route has this path (404); otherwise the methods of a 405's {@code Allow}. */
+    public int allowedMethods() {
+        return allowedMethods;
+    }
+}

@@ -1,0 +1,35 @@
+package io.weir.policy.api;
+
+/** The positions of filters, in the order in which they run. An earlier filter sees requests that a later one rejects. */
+public enum Stage {
+    /** First, so that all problem responses have the id. */
+    REQUEST_ID,
+    /** Before all that may reject a request, so that pages can read problem responses. */
+    CORS,
+    GRPC_WEB_CALL,
+    HTTPS,
+    /** Removes identity headers that clients send, and credentials for other routes of the host. */
+    SANITIZE,
+    /** Checks that need no identity: address, sizes, WebSocket, CSRF. */
+    PROTECT,
+    AUTHENTICATE,
+    AUTHORIZE,
+    RATE_LIMIT,
+    DECOMPRESS,
+    VALIDATE,
+    GRAPHQL,
+    CACHE,
+    COMPRESS,
+    /** After all that may reject a call. */
+    GRPC_WEB_BODY,
+    ENTITY_TAGS,
+    TRANSFORM,
+    /** From the version of an API that the client uses to the one that the backend has. */
+    ADAPT,
+    /** Applies the policies of the backend's version only. */
+    BACKEND_TRANSFORM,
+    /** This and the later stages apply the policies of both versions. */
+    REWRITE,
+    TRANSCODE,
+    STICKY_SESSION
+}

@@ -1,0 +1,61 @@
+package io.weir.policy.api.support;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.json.JsonLimits;
+import io.weir.config.json.JsonText;
+import io.weir.config.model.JsonSource;
+import io.weir.config.parse.ContractText;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.StagingException;
+import io.weir.protocol.http.value.Utf8;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A contract's text, wherever it is, as a tree.
+ *
+ * @param label what to call it when something is wrong with it
+ */
+public record ContractSource(String label, ObjectNode tree) {
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
+    private static final JsonLimits ANY =
+            new JsonLimits(200, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, true);
+
+    /**
+     * Blocks: never on a loop.
+     *
+     * @throws StagingException with file and line where it cannot be read */
+    public static ContractSource read(String policy, JsonSource source, DocumentFiles files) {
+        if (source instanceof JsonSource.InFile file) {
+            byte[] bytes = files.read(file.reference(), MAX_BYTES);
+            if (!Utf8.isValid(bytes)) {
+                throw new StagingException(file.reference() + ": is not UTF-8 text");
+            }
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            return new ContractSource(file.reference(), tree(json(text, file.reference())));
+        }
+        return new ContractSource("policy \"" + policy + "\"", tree(((JsonSource.Inline) source).json()));
+    }
+
+    private static String json(String text, String name) {
+        try {
+            return ContractText.json(text, name);
+        } catch (ContractText.NotReadable e) {
+            throw new StagingException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ObjectNode tree(String json) {
+        JsonNode tree =
+                JsonText.read(json.getBytes(StandardCharsets.UTF_8), ANY, true).tree();
+        if (tree instanceof ObjectNode object) {
+            return object;
+        }
+        throw new IllegalStateException("what was written as a JSON object is one");
+    }
+
+    /** Why the contract cannot be used. */
+    public StagingException refused(String why) {
+        return new StagingException(label + why);
+    }
+}

@@ -1,0 +1,27 @@
+package io.weir.policy.api.support;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.adapt.JsonBody;
+import io.weir.protocol.http.Problem;
+
+/** Problems that take the place of an answer, as the gateway spells its own. */
+public final class ProblemText {
+    private ProblemText() {}
+
+    public static ObjectNode tree(Problem problem, String requestId) {
+        ObjectNode tree = JsonNodeFactory.instance
+                .objectNode()
+                .put("type", "urn:weir:problem:" + problem.type())
+                .put("title", problem.title())
+                .put("status", problem.status());
+        if (!problem.detail().isEmpty()) {
+            tree.put("detail", problem.detail());
+        }
+        return tree.put("requestId", requestId);
+    }
+
+    public static byte[] json(Problem problem, String requestId) {
+        return JsonBody.bytes(tree(problem, requestId));
+    }
+}

@@ -1,0 +1,47 @@
+package io.weir.policy.api.testkit;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Waiting on a condition, with a bound. */
+public final class Await {
+    private static final Duration BOUND = Duration.ofSeconds(90);
+
+    private Await() {}
+
+    /** Fails with {@code what} when the condition does not come true within 90 s: a machine may be busy with other things. */
+    public static void until(Supplier<String> what, BooleanSupplier condition) {
+        long end = System.nanoTime() + BOUND.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError("not within " + BOUND.toSeconds() + " s: " + what.get());
+            }
+            briefly();
+        }
+    }
+
+    /** What a counter that has moved stands at when nothing moves any more. */
+    public static long settled(AtomicLong moving) {
+        long[] last = {-1};
+        int[] still = {0};
+        until(() -> "settled at " + last[0], () -> {
+            long now = moving.get();
+            still[0] = now == last[0] && now > 0 ? still[0] + 1 : 0;
+            last[0] = now;
+            return still[0] == 40;
+        });
+        return last[0];
+    }
+
+    /** A few milliseconds, between two looks at something outside this process. */
+    public static void briefly() {
+        try {
+            Thread.sleep(5);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted while waiting", e);
+        }
+    }
+}

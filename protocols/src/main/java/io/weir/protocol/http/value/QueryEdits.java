@@ -1,0 +1,79 @@
+package io.weir.protocol.http.value;
+
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Edits a raw query. What is not edited stays as it was sent; names are compared decoded. Removed first, then renamed, set
+ * (replacing), added. Immutable.
+ */
+public final class QueryEdits {
+    private final Set<String> removed;
+    private final Map<String, String> renamed;
+    private final Set<String> set;
+
+    /**
+     * @param renamed new names by old; a new name's own parameters go where there is the old one
+     * @param set names that are replaced, be it by nothing
+     */
+    public QueryEdits(Set<String> removed, Map<String, String> renamed, Set<String> set) {
+        this.removed = Set.copyOf(removed);
+        this.renamed = Map.copyOf(renamed);
+        this.set = Set.copyOf(set);
+    }
+
+    /** What of the query is left, with new names. */
+    public StringBuilder edit(String query) {
+        Set<String> taken = taken(query);
+        StringBuilder out = new StringBuilder(query.length() + 32);
+        for (QueryParameter pair : QueryParameter.in(query)) {
+            String name = name(pair);
+            String to = renamed.get(name);
+            boolean dropped = pair.isEmpty() || removed.contains(name) || to == null && taken.contains(name);
+            if (dropped || set.contains(to == null ? name : to)) {
+                continue;
+            }
+            begin(out);
+            if (to == null) {
+                out.append(pair.raw());
+            } else {
+                PercentEncoding.encodeBytes(out, to, PercentEncoding.UNRESERVED);
+                out.append(pair.raw(), pair.name().length(), pair.raw().length());
+            }
+        }
+        return out;
+    }
+
+    /** Appends a parameter. */
+    public static void append(StringBuilder query, String name, String value) {
+        begin(query);
+        PercentEncoding.encodeBytes(query, name, PercentEncoding.UNRESERVED);
+        query.append('=');
+        PercentEncoding.encodeBytes(query, value, PercentEncoding.UNRESERVED);
+    }
+
+    private static void begin(StringBuilder query) {
+        if (!query.isEmpty()) {
+            query.append('&');
+        }
+    }
+
+    private Set<String> taken(String query) {
+        if (renamed.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> taken = new HashSet<>();
+        for (QueryParameter pair : QueryParameter.in(query)) {
+            String to = pair.isEmpty() || removed.contains(name(pair)) ? null : renamed.get(name(pair));
+            if (to != null) {
+                taken.add(to);
+            }
+        }
+        return taken;
+    }
+
+    private static String name(QueryParameter pair) {
+        return PercentEncoding.decodeBytes(pair.name(), true);
+    }
+}
