@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.node.control.certificates.Challenges;
-import io.weir.node.control.replication.Reach;
+import io.weir.node.control.shared.Reach;
 import io.weir.node.state.CertificateMaterial;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

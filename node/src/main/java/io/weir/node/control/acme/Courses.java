@@ -1,8 +1,8 @@
 package io.weir.node.control.acme;
 
-import io.weir.node.control.replication.Reach;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
+import io.weir.node.control.shared.Reach;
 import io.weir.node.decide.certificate.OrderCourse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

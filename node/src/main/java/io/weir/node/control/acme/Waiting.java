@@ -1,6 +1,6 @@
 package io.weir.node.control.acme;
 
-import io.weir.node.control.replication.NotReplicated;
+import io.weir.node.control.shared.NotReplicated;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.control.replication.Reach;
+import io.weir.node.control.shared.Reach;
 import io.weir.node.state.CertificateMaterial;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

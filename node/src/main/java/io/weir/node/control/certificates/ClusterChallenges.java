@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.control.replication.Reach;
-import io.weir.node.control.replication.ReplicatedValue;
+import io.weir.node.control.shared.Reach;
+import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.control.replication.Reach;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
+import io.weir.node.control.shared.Reach;
 import io.weir.node.state.CertificateMaterial;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

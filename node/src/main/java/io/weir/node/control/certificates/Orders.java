@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.replication.Reach;
+import io.weir.node.control.shared.Reach;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.CertificateMaterial;
 import java.util.Optional;

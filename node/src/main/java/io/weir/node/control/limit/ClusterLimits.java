@@ -2,7 +2,7 @@ package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy;
 import io.weir.node.control.limit.DeskCommand.Own;
-import io.weir.node.control.sharding.PartitionExtractor;
+import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.Limit;
 import io.weir.node.decide.limit.LimitTimes;

@@ -1,7 +1,7 @@
 package io.weir.node.control.limit;
 
 import io.weir.node.control.limit.OwnedPartitions.Owned;
-import io.weir.node.control.sharding.PartitionExtractor;
+import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;

@@ -6,7 +6,7 @@ import io.weir.config.formation.ControlPlane;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.Profile;
 import io.weir.config.model.HostPort;
-import io.weir.node.control.replication.ReplicatedValue;
+import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.EntryMessage;

@@ -1,6 +1,6 @@
 package io.weir.node.control.session;
 
-import io.weir.node.control.sharding.PartitionExtractor;
+import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.session.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.SessionDesk;

@@ -1,7 +1,4 @@
-/**
- * Small entries that every node holds: durable distributed data, spread over keys so that there may be very many, and
- * with an answer that says which nodes have a change in force. Open {@code SharedEntries} first.
- */
+/** Small state that all nodes share: {@code ReplicatedValue} for one value, {@code SharedEntries} for a map. */
 @NullMarked
 package io.weir.node.control.shared;
 

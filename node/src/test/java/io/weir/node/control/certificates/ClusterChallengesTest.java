@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.weir.node.control.replication.Reach;
+import io.weir.node.control.shared.Reach;
 import io.weir.node.state.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.InProcessCluster;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.config.model.RequestKey;
-import io.weir.node.control.sharding.PartitionExtractor;
+import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weir.node.control.replication.Reach;
 import io.weir.node.control.secret.Vault.RecordId;
+import io.weir.node.control.shared.Reach;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Secret;

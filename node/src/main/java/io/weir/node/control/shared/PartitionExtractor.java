@@ -1,4 +1,4 @@
-package io.weir.node.control.sharding;
+package io.weir.node.control.shared;
 
 import java.util.function.Function;
 import java.util.function.ToIntFunction;

@@ -1,4 +1,4 @@
-package io.weir.node.control.replication;
+package io.weir.node.control.shared;
 
 /** A majority of the nodes did not confirm a write in time; it may reach them later all the same. */
 public final class NotReplicated extends RuntimeException {

@@ -1,10 +1,12 @@
-package io.weir.node.control.replication;
+package io.weir.node.control.shared;
 
+import io.weir.node.state.Spread;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -14,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
+import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 
@@ -65,6 +68,22 @@ public final class ReplicatedValue<D extends ReplicatedData> {
                 throw new NotReplicated(key.id(), most);
             });
         });
+    }
+
+    /** Changes the value, and reports the nodes whose copy is {@code applied} and those that are missing. */
+    public CompletionStage<Spread> updateAndReport(UnaryOperator<D> change, Predicate<D> applied) {
+        return write(new Replicator.WriteAll(BOUND), change)
+                .thenCompose(response -> MemberCopies.having(
+                        system,
+                        key,
+                        response instanceof Replicator.UpdateSuccess<?>
+                                || response instanceof Replicator.UpdateTimeout<?>,
+                        applied));
+    }
+
+    /** This node, as the data types need it for a change. */
+    public SelfUniqueAddress self() {
+        return DistributedData.get(system).selfUniqueAddress();
     }
 
     private CompletionStage<Replicator.UpdateResponse<D>> write(

@@ -1,4 +1,4 @@
-package io.weir.node.control.replication;
+package io.weir.node.control.shared;
 
 /** Who has confirmed a write (and has it on disk, if it is durable). The others get it by gossip, within a second or so. */
 public enum Reach {
