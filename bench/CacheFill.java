@@ -66,7 +66,7 @@ final class CacheFill {
     private static int read(InputStream in) throws IOException {
         String status = line(in);
         if (!status.startsWith("HTTP/1.1 200")) {
-            throw new IOException("instead of an answer: " + status);
+            throw new IOException("unexpected response: " + status);
         }
         int size = status.length() + 2;
         int length = 0;
@@ -86,7 +86,7 @@ final class CacheFill {
         StringBuilder line = new StringBuilder();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {
-                throw new IOException("the connection has ended");
+                throw new IOException("the connection was closed");
             }
             line.append((char) next);
         }

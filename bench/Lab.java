@@ -129,7 +129,7 @@ final class Lab implements AutoCloseable {
                     .orElse("none " + i));
         }
         if (!made.get(0).equals(made.get(1))) {
-            throw new IOException(url + " is not answered from the store");
+            throw new IOException(url + " is not served from the cache");
         }
     }
 
@@ -168,7 +168,7 @@ final class Lab implements AutoCloseable {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(subject.url())).timeout(Duration.ofSeconds(2));
         subject.headers().forEach(header -> request.header(header.split(": ")[0], header.split(": ")[1]));
-        String last = "no answer";
+        String last = "no response";
         for (int attempt = 0; attempt < 300 && subject.process().isAlive(); attempt++) {
             try {
                 int status =
@@ -182,7 +182,7 @@ final class Lab implements AutoCloseable {
             }
             Thread.sleep(100);
         }
-        System.err.println("weir bench: " + subject.name() + " does not answer (" + last + ")");
+        System.err.println("weir bench: " + subject.name() + " does not respond (" + last + ")");
         try (Stream<Path> logs = Files.list(work)) {
             for (Path log : logs.filter(file -> file.toString().endsWith(".out"))
                     .sorted()

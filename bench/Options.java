@@ -5,13 +5,13 @@ record Options(String kind, int rounds, int seconds, boolean quick, String date,
     private static final String USAGE =
             """
             usage: weir bench [plain|full|all|baseline|tls|auth|h2|websocket|cache] [--quick] [--rounds N] [--seconds N]
-              plain, full, all   requests in plain text, as a mere proxy and with what a gateway is for
+              plain, full, all   plain HTTP, without and with gateway policies
               baseline           the same without Weir
-              tls                HTTPS: kept connections, handshakes, memory of idle connections
-              auth               what policies that identify the caller cost
+              tls                HTTPS: keep-alive connections, handshakes, memory of idle connections
+              auth               cost of authentication policies
               h2                 HTTP/2 over TLS to HTTP/1.1, and gRPC calls
-              websocket          10,000 open WebSockets that do nothing: memory and CPU
-              cache              answers from the store, beside nginx and Varnish""";
+              websocket          10,000 idle WebSockets: memory and CPU
+              cache              cache hits, compared with nginx and Varnish""";
 
     static Options read(String[] args) {
         String kind = "all";

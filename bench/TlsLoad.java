@@ -84,7 +84,7 @@ final class TlsLoad {
         over = true;
         ended.await(10, TimeUnit.SECONDS);
         System.out.printf(
-                "handshakes %d resumed %d answers %d failures %d persecond %d%n",
+                "handshakes %d resumed %d responses %d failures %d persecond %d%n",
                 handshakes, resumed, answers, failures, seen[0] * 1_000_000_000L / spent);
     }
 

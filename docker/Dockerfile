@@ -17,7 +17,7 @@ USER weir
 WORKDIR /var/lib/weir
 VOLUME /var/lib/weir
 ENV WEIR_NODE_DATA_DIR=/var/lib/weir
-# Data, admin (loopback unless WEIR_ADMIN_ADDRESS says otherwise), cluster.
+# Data, admin (loopback unless WEIR_ADMIN_ADDRESS is set), cluster.
 EXPOSE 8080 8180 7400 7401
 HEALTHCHECK --interval=5s --timeout=3s --start-period=30s \
     CMD curl -fs -o /dev/null http://127.0.0.1:8180/health/ready \

@@ -1,4 +1,4 @@
-# The document of compose.yaml: a smaller examples/weir.yaml with the containers' addresses.
+# The configuration for compose.yaml: a smaller examples/weir.yaml with the containers' addresses.
 weir: 1
 listeners:
   - { name: public, address: "0.0.0.0:8080" }

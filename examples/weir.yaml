@@ -1,7 +1,7 @@
-# The document of ./weir demo. Reference of every field: docs/configuration.md
+# The configuration of ./weir demo. Reference of every field: docs/configuration.md
 weir: 1
 
-# The demo makes them; for a node of your own: ./weir cert local --dir certs, beside the document.
+# The demo creates the certificates. For your own node, run ./weir cert local --dir certs next to this file.
 certificates:
   - { name: local, chain: "file:certs/localhost.pem", key: "file:certs/localhost.key" }
 
@@ -10,13 +10,13 @@ listeners:
     address: 127.0.0.1:8080 # node 2 and 3 of the demo add their weir.node.port-offset
     limits: { head: 32KiB, fields: 128 }
     timeouts: { head: 10s, idle: 75s }
-    trusted: [127.0.0.0/8] # whose X-Forwarded-For is believed
+    trusted: [127.0.0.0/8] # X-Forwarded-For is trusted from these addresses
   - name: secure
     address: 127.0.0.1:8443 # curl --cacert certs/ca.pem https://localhost:8443/
     tls: { certificates: [local] }
 
 upstreams:
-  # Three backends, one request each in turn; one that dies is found out within a second.
+  # Three backends in round robin; a failed one is detected within a second.
   - name: demo
     endpoints: [127.0.0.1:9101, 127.0.0.1:9102, 127.0.0.1:9103]
     balance: round-robin
@@ -58,33 +58,33 @@ policies:
   - name: no-server-field
     headers:
       response: { remove: [Server] }
-  # Pages of this origin may call, with a key; the gateway answers their preflights.
+  # Pages of this origin may call, with a key; the gateway handles their preflight requests.
   - name: pages
     cors: { origins: ["https://app.example.com"], headers: [X-Api-Key], expose: [RateLimit] }
   - name: careful
     security-headers: {}
   - name: small
     request-limits: { body: 1MiB, uri: 2KiB }
-  # Backends speak JSON; clients what they like.
+  # Backends use JSON; clients choose their format.
   - name: formats
     transform:
       request: { accept: [application/json, application/xml, application/yaml], to: application/json }
       response: { formats: [application/json, application/xml, application/yaml] }
-  # Backends say nothing about caches; what they answer is good for a minute.
+  # The backends send no caching headers; their responses are cached for a minute.
   - name: good-for-a-minute
     rewrite: { response: { headers: { set: { Cache-Control: max-age=60 } } } }
   - name: stored
     cache: { memory: 16MiB }
 
 apis:
-  # /orders/v1/... and /orders/v2/...; v1 is on its way out and says so in each answer.
+  # /orders/v1/... and /orders/v2/...; v1 is deprecated, and its responses carry deprecation headers.
   - name: orders
     path: /orders
     versioning: { by: path }
     versions:
       - { name: v1, to: demo, deprecated: 2026-06-01, sunset: 2027-06-01 }
       - { name: v2, to: demo-next, default: true }
-      # Nothing of v0 is deployed any more; its clients get v2 as they knew it.
+      # v0 is no longer deployed; its requests are translated to v2 and back.
       - name: v0
         deprecated: 2025-01-01
         adapt: { from: v2, response: [{ rename: { from: /backend, to: /server } }] }

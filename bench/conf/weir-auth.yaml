@@ -1,4 +1,4 @@
-# One route for each way to say who is there, and one that does not ask.
+# One route for each authentication method, and one without authentication.
 weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:@WEIR@" }

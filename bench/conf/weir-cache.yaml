@@ -1,4 +1,4 @@
-# A route whose answers are stored, and the same without: what a hit saves.
+# The same route with and without a cache.
 weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:@WEIR@" }

@@ -1,4 +1,4 @@
-# Two routes: what nginx and HAProxy do here, and the same with what a gateway is for.
+# Two routes: plain proxying as in nginx and HAProxy, and the same with gateway policies.
 weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:@WEIR@" }

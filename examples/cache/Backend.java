@@ -37,7 +37,7 @@ class Backend {
     }
 
     private static void answer(HttpExchange exchange, String control) throws IOException {
-        byte[] body = ("answer " + ASKED.incrementAndGet() + "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] body = ("response " + ASKED.incrementAndGet() + "\n").getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Cache-Control", control);
         exchange.getResponseHeaders().set("Cache-Tag", "example");
         exchange.sendResponseHeaders(200, body.length);

@@ -5,7 +5,7 @@ listeners:
 upstreams:
   - { name: clock, endpoints: ["127.0.0.1:9401"] }
 policies:
-  # Of the query only id counts, and only id is forwarded: who adds others gets the same answer.
+  # Only the query parameter id is part of the key and is forwarded: other parameters do not change the response.
   - { name: stored, cache: { memory: 64MiB, max-entry: 1MiB, key: { query: [id] } } }
 routes:
   - { name: clock, match: { path: /** }, policies: [stored], to: clock }

@@ -64,7 +64,7 @@ public final class Greeter {
     private void sayHello(DynamicMessage request, StreamObserver<DynamicMessage> to) {
         String name = (String) get(request, "name");
         if (name.equals("nobody")) {
-            to.onError(Status.NOT_FOUND.withDescription("there is nobody").asRuntimeException());
+            to.onError(Status.NOT_FOUND.withDescription("no such person").asRuntimeException());
             return;
         }
         int times = Math.max(1, (Integer) get(request, "times"));

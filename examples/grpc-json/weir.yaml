@@ -1,4 +1,4 @@
-# A backend of gRPC for clients of JSON, gRPC-Web and gRPC through Weir; README.md beside this file has the commands.
+# A gRPC backend for JSON, gRPC-Web and gRPC clients; README.md beside this file has the commands.
 weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:8080", protocols: [http/1.1, h2c] }
@@ -10,7 +10,7 @@ upstreams:
 policies:
   - { name: greeter-json, transcode: { descriptors: "file:greeter.pb", services: [demo.Greeter] } }
   - { name: greeter-web, grpc-web: {} }
-  - name: pages # of other origins may call with gRPC-Web
+  - name: pages # allows gRPC-Web calls from other origins
     cors: { origins: ["http://localhost:3000"], methods: [POST], headers: [content-type, x-grpc-web, x-user-agent] }
 routes:
   - { name: greeter, match: { path: "/**" }, policies: [greeter-json, greeter-web, pages], to: greeter }

@@ -1,4 +1,4 @@
-# Clients of v1 and v2 go on where only v3 is deployed; README.md beside this file has the commands.
+# Serves v1 and v2 clients although only v3 is deployed; README.md beside this file has the commands.
 weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:8080" }
@@ -10,7 +10,7 @@ apis:
     versioning: { by: path }
     versions:
       - { name: v3, to: orders, default: true }
-      # v2 had a customer's id beside the order, and told the kinds of states in lower case.
+      # v2 had the customer's id at the top level of the order, and states in lower case.
       - name: v2
         deprecated: 2026-06-01
         adapt:
@@ -25,7 +25,7 @@ apis:
           examples:
             - { request: { customerId: c1, state: open }, becomes: { customer: { id: c1 }, state: OPEN } }
             - { response: { customer: { id: c1, name: Ann }, state: CLOSED }, becomes: { customerId: c1, state: done } }
-      # v1 had other names still, asked for a page in its body, and answered 200 where an order was made.
+      # v1 had other names again, sent the page in the body, and returned 200 for a new order.
       - name: v1
         deprecated: 2026-01-01
         sunset: 2027-01-01

@@ -6,11 +6,11 @@ upstreams:
   - name: chat
     endpoints: ["127.0.0.1:9301"]
     balance: least-request # an open WebSocket counts for as long as it is open
-    timeouts: { idle: 60s } # events may pause for so long
+    timeouts: { idle: 60s } # maximum pause between events
 policies:
-  # Without a byte for 10 minutes, or after a day, both sides are told goodbye: 1001.
+  # After 10 idle minutes, or after a day, both sides are closed with code 1001.
   - { name: chat-times, websocket: { idle: 10m, lifetime: 1d } }
-  # Browsers do not hold WebSockets to CORS: without this any page could open one with its visitor's cookies.
+  # Browsers do not apply CORS to WebSockets: without this any page could open one with its visitor's cookies.
   - { name: own-pages, csrf: { origins: ["http://localhost:8080"] } }
   - { name: no-sockets, websocket: false }
   - { name: per-client, rate-limit: { key: address, rate: 10/s, burst: 20 } } # of handshakes, not of messages

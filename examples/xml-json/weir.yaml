@@ -1,4 +1,4 @@
-# Clients of several formats in front of a backend of JSON; README.md beside this file has the commands.
+# A JSON backend for clients that use other formats; README.md beside this file has the commands.
 weir: 1
 listeners:
   - { name: public, address: "127.0.0.1:8080" }
@@ -9,7 +9,7 @@ policies:
     transform:
       request: { accept: [application/xml, application/yaml, application/cbor, application/x-www-form-urlencoded], to: application/json }
       response: { formats: [application/json, application/xml, application/yaml, application/cbor] }
-      # An order has lines, be it a single one.
+      # The lines of an order are an array, even if there is only one.
       xml: { arrays: [line] }
 routes:
   - { name: orders, match: { path: /** }, policies: [formats], to: orders }

@@ -11,7 +11,7 @@
   <logger name="org.apache.pekko.cluster.sbr" level="OFF"/>
   <!-- A node that was removed hears it from each of the others a hundred times; it joins again by itself. -->
   <logger name="org.apache.pekko.remote.artery.ArteryTransport" level="ERROR"/>
-  <!-- Each pause of a second on a machine that is busy; a node that does not answer is reported by Weir. -->
+  <!-- Each pause of a second on a machine that is busy; a node that does not reply is reported by Weir. -->
   <logger name="org.apache.pekko.remote.PhiAccrualFailureDetector" level="ERROR"/>
   <!-- Tries again while nodes start or are missing, and is started again when it gives up. -->
   <logger name="org.apache.pekko.cluster.sharding.DDataShardCoordinator" level="OFF"/>

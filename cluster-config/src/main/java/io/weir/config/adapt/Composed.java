@@ -119,7 +119,7 @@ final class Composed implements Rule {
             }
             text.append(Values.text(value));
             if (text.length() > MAX_LENGTH) {
-                throw new NotAdaptable("what is computed for " + at + " is too long");
+                throw new NotAdaptable("the value computed for " + at + " is too long");
             }
         }
         if (!whole && message.isPartial()) {
@@ -145,7 +145,7 @@ final class Composed implements Rule {
             }
         }
         if (any && !all) {
-            throw new NotAdaptable(at + " is made of values of which only some are there");
+            throw new NotAdaptable(at + " cannot be computed: some of its inputs are missing");
         }
     }
 

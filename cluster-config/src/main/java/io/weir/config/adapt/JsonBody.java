@@ -26,7 +26,7 @@ public final class JsonBody {
         try {
             return MAPPER.readTree(json);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("what was written as JSON is JSON", e);
+            throw new IllegalStateException("generated JSON cannot be parsed", e);
         }
     }
 
@@ -43,7 +43,7 @@ public final class JsonBody {
         try {
             return ASCII.writeValueAsString(body);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of JSON can be written", e);
+            throw new IllegalStateException("a JSON tree cannot be serialized", e);
         }
     }
 }

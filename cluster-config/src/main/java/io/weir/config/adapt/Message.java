@@ -146,7 +146,7 @@ public final class Message {
     /** Before a rule that speaks of the body. */
     void checkReadable() throws NotAdaptable {
         if (unread) {
-            throw new NotAdaptable(NotAdaptable.Cause.MEDIA_TYPE, "the body is no JSON");
+            throw new NotAdaptable(NotAdaptable.Cause.MEDIA_TYPE, "the body is not valid JSON");
         }
     }
 

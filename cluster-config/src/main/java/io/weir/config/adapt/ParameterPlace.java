@@ -25,7 +25,7 @@ record ParameterPlace(ValuePlace place) {
             }
             case PATH ->
                 message.pathText().value(place.name()).map(TextNode::valueOf).orElse(null);
-            case BODY -> throw new IllegalStateException("not of the body: " + place);
+            case BODY -> throw new IllegalStateException("not a body location: " + place);
         };
     }
 
@@ -48,7 +48,7 @@ record ParameterPlace(ValuePlace place) {
             case QUERY -> message.queryText().remove(place.name());
             case HEADER -> message.field(place.name(), Optional.empty());
             case PATH -> message.pathText().remove(place.name());
-            case BODY -> throw new IllegalStateException("not of the body: " + place);
+            case BODY -> throw new IllegalStateException("not a body location: " + place);
         }
     }
 
@@ -63,7 +63,7 @@ record ParameterPlace(ValuePlace place) {
             case HEADER -> message.field(place.name(), Optional.of(fieldValue(String.join(", ", values))));
             default -> {
                 if (values.size() != 1) {
-                    throw new NotAdaptable("what is to be " + place + " is not a single value");
+                    throw new NotAdaptable("the value for " + place + " is not a single value");
                 }
                 message.pathText().set(place.name(), values.get(0));
             }
@@ -74,7 +74,7 @@ record ParameterPlace(ValuePlace place) {
         List<String> texts = new ArrayList<>();
         for (JsonNode one : value.isArray() ? value : List.of(value)) {
             if (!Values.isSingle(one)) {
-                throw new NotAdaptable("what is to be " + place + " is not a single value");
+                throw new NotAdaptable("the value for " + place + " is not a single value");
             }
             texts.add(Values.text(one));
         }
@@ -85,7 +85,7 @@ record ParameterPlace(ValuePlace place) {
     private String fieldValue(String text) throws NotAdaptable {
         boolean good = text.length() <= MAX_FIELD_LENGTH && text.chars().allMatch(c -> c >= ' ' && c < 0x7f);
         if (!good) {
-            throw new NotAdaptable("what is to be " + place + " is no value of a field");
+            throw new NotAdaptable("the value for " + place + " is not a valid header value");
         }
         return text.strip();
     }

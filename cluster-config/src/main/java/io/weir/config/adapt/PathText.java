@@ -55,7 +55,7 @@ final class PathText {
         }
         Optional<String> decoded = Optional.ofNullable(PercentEncoding.decode(raw, false));
         if (decoded.isEmpty()) {
-            throw new NotAdaptable("path:" + name + " is no text");
+            throw new NotAdaptable("path:" + name + " is not a string");
         }
         return decoded;
     }
@@ -78,7 +78,7 @@ final class PathText {
                 && value.length() <= 1_000
                 && value.chars().allMatch(c -> c > ' ' && c != 0x7f && "/\\%".indexOf(c) < 0);
         if (!segment) {
-            throw new NotAdaptable("what is to be path:" + name + " is no segment of a path");
+            throw new NotAdaptable("the value for path:" + name + " is not a valid path segment");
         }
         parameters.put(name, PercentEncoding.encode(value, PercentEncoding.SEGMENT));
     }

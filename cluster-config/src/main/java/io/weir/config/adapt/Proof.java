@@ -30,7 +30,7 @@ public final class Proof {
             Message message =
                     example.isRequest() ? request(operation, body) : answer(operation, example.status(), body);
             return Difference.of(JsonBody.constant(example.becomes()), message.body())
-                    .map(difference -> "is not what it becomes: " + difference);
+                    .map(difference -> "does not match the result: " + difference);
         } catch (NotAdaptable e) {
             return Optional.of("cannot be adapted: " + e.reason());
         }

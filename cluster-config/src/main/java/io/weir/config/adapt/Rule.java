@@ -29,7 +29,7 @@ interface Rule {
             JsonNode value = slot == null ? null : slot.get();
             if (slot == null || value == null) {
                 if (message.isPartial() && from.isCleared(base, to)) {
-                    throw new NotAdaptable(from + " is in something that changes as a whole");
+                    throw new NotAdaptable(from + " is inside a value that is replaced as a whole");
                 }
                 return;
             }
@@ -58,7 +58,7 @@ interface Rule {
             });
             boolean named = value != null || from.isCleared(root, null) || to.isArrayNamed(message);
             if (message.isPartial() && named && (value == null || places[0] == 0)) {
-                throw new NotAdaptable("only one of " + from + " and " + to + " is there");
+                throw new NotAdaptable("only one of " + from + " and " + to + " is present");
             }
             if (slot != null && places[0] > 0) {
                 message.use(slot);
@@ -70,7 +70,7 @@ interface Rule {
                 to.checkPartial(base);
             }
             if (!to.put(base, value)) {
-                throw new NotAdaptable("what " + to + " leads through is no object");
+                throw new NotAdaptable("a parent of " + to + " is not an object");
             }
             message.touch();
         }
@@ -84,7 +84,7 @@ interface Rule {
             Slot slot = to.takes(message) ? from.find(root) : null;
             JsonNode value = slot == null ? null : slot.get();
             if (message.isPartial() && (value == null ? from.isCleared(root, null) : value.isNull())) {
-                throw new NotAdaptable(from + " is null, which " + to.place() + " cannot be");
+                throw new NotAdaptable(from + " is null, but " + to.place() + " must not be null");
             }
             if (slot == null || value == null) {
                 return;
@@ -116,7 +116,7 @@ interface Rule {
                     to.checkPartial(base);
                 }
                 if (!to.put(base, message.copy(converted))) {
-                    throw new NotAdaptable("what " + to + " leads through is no object");
+                    throw new NotAdaptable("a parent of " + to + " is not an object");
                 }
                 message.touch();
             });
@@ -180,7 +180,7 @@ interface Rule {
                     Slot slot = one.find(base);
                     JsonNode value = slot == null ? null : slot.get();
                     if (slot != null && value != null && !value.isNull() && !message.isUsed(slot)) {
-                        throw new NotAdaptable(one + " would be lost: what is made of it needs more than is there");
+                        throw new NotAdaptable(one + " would be lost: the value computed from it lacks other inputs");
                     }
                 });
             }

@@ -78,7 +78,7 @@ final class RuleCompiler {
         } else if (rule instanceof AdaptationRule.Status status) {
             return new Rule.Statuses(status.statuses());
         }
-        throw new IllegalStateException("no way to apply " + rule);
+        throw new IllegalStateException("unsupported rule " + rule);
     }
 
     private static Rule move(AdaptationRule.Move move) {

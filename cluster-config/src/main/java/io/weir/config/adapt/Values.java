@@ -58,6 +58,6 @@ final class Values {
                 }
             }
         }
-        throw new NotAdaptable(where + (form == Form.NUMBER ? " is no number" : " is neither true nor false"));
+        throw new NotAdaptable(where + (form == Form.NUMBER ? " is not a number" : " is neither true nor false"));
     }
 }

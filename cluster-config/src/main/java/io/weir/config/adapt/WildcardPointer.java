@@ -128,10 +128,10 @@ final class WildcardPointer {
         for (int i = 0; i < rest.length; i++) {
             JsonNode node = slot == null ? null : slot.get();
             if (node != null && node.isNull()) {
-                throw new NotAdaptable(this + " is in something that changes as a whole");
+                throw new NotAdaptable(this + " is inside a value that is replaced as a whole");
             }
             if (node == null && JsonPointer.index(rest[i], Integer.MAX_VALUE) >= 0) {
-                throw new NotAdaptable(this + " is in an array that is not there");
+                throw new NotAdaptable(this + " is in an array that does not exist");
             }
             slot = child(node, rest[i]);
         }

@@ -33,11 +33,11 @@ final class Bounds {
         for (CelNavigableExpr node :
                 CelNavigableAst.fromAst(tree).getRoot().allNodes().toList()) {
             if (node.getKind() == Kind.IDENT && hasCapitals(fieldAsked(node))) {
-                excesses.add("asks for a field by a name that is not in lower case, which is never there");
+                excesses.add("uses a header name that is not in lower case and never matches");
             } else if (node.getKind() == Kind.COMPREHENSION && isInLoop(node)) {
                 excesses.add("has a loop within a loop");
             } else if (node.getKind() == Kind.CALL && joins(tree, node)) {
-                excesses.add("joins texts or lists");
+                excesses.add("concatenates strings or lists");
             } else if (node.getKind() == Kind.CALL
                     && node.expr().call().function().equals("matches")) {
                 regexes += regex(node, excesses);
@@ -95,7 +95,7 @@ final class Bounds {
         List<CelExpr> arguments = node.expr().call().args();
         CelExpr last = arguments.get(arguments.size() - 1);
         if (last.getKind() != Kind.CONSTANT || last.constant().getKind() != CelConstant.Kind.STRING_VALUE) {
-            excesses.add("has a regular expression that is not written out");
+            excesses.add("has a regular expression that is not a literal");
             return 0;
         }
         String pattern = last.constant().stringValue();
@@ -104,7 +104,7 @@ final class Bounds {
                     ? MAX_REGEX + 1
                     : Pattern.compile(pattern).programSize();
         } catch (PatternSyntaxException e) {
-            excesses.add("has a wrong regular expression: " + e.getDescription());
+            excesses.add("has an invalid regular expression: " + e.getDescription());
             return 0;
         }
     }

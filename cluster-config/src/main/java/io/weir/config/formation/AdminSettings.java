@@ -24,13 +24,13 @@ final class AdminSettings {
         HostPort address = new HostPort(host, reader.integer("weir.admin.port", 0, 65_535));
         Path token = reader.value("weir.admin.token-file", Formation::path, "a file")
                 .orElseGet(() -> dataDir.resolve("admin-token"));
-        List<String> hosts = reader.list("weir.admin.hosts", Quantities::host, "a host that clients call it by");
+        List<String> hosts = reader.list("weir.admin.hosts", Quantities::host, "a host name that clients use");
         boolean allowPlaintext = reader.flag("weir.admin.allow-plaintext");
         Optional<NodeSettings.AdminTls> tls = tls(reader, problems);
         if (tls.isEmpty() && !isLoopback(host) && !allowPlaintext) {
             problems.add("weir.admin.address: is " + host + ", which others can reach, and " + TLS
-                    + " is missing (expected certificate and key; weir cert local makes them to try things out; or"
-                    + " weir.admin.allow-plaintext = true, with which tokens can be read on the way)");
+                    + " is missing (expected certificate and key; weir cert local creates them for testing; or "
+                    + "weir.admin.allow-plaintext = true, which exposes tokens on the network)");
         }
         return new NodeSettings.Admin(address, token, hosts, tls, AdminOidcSettings.read(reader, problems));
     }
@@ -45,10 +45,10 @@ final class AdminSettings {
             problems.add(TLS + ": is not complete (expected certificate and key)");
         }
         if (certificate.isEmpty() && (trust.isPresent() || required || clients.isAny())) {
-            problems.add(TLS + ".certificate: is missing (what is said of clients needs certificate and key)");
+            problems.add(TLS + ".certificate: is missing (client certificate settings require certificate and key)");
         }
         if (trust.isEmpty() && (required || clients.isAny())) {
-            problems.add(TLS + ".trust: is missing (expected the authorities of client certificates)");
+            problems.add(TLS + ".trust: is missing (expected the CAs of client certificates)");
         }
         return certificate.isPresent() && key.isPresent()
                 ? Optional.of(new NodeSettings.AdminTls(certificate.get(), key.get(), trust, required, clients))
@@ -94,8 +94,8 @@ final class AdminSettings {
 
         static Optional<NodeSettings.AdminOidc> read(SettingReader reader, List<String> problems) {
             Optional<String> issuer =
-                    reader.value(KEY + "issuer", AdminSettings::text, "the issuer as its tokens spell it");
-            List<String> audience = AdminSettings.texts(reader, KEY + "audience", "who the tokens are for");
+                    reader.value(KEY + "issuer", AdminSettings::text, "the issuer exactly as in its tokens");
+            List<String> audience = AdminSettings.texts(reader, KEY + "audience", "the audience of the tokens");
             Optional<URI> jwks = reader.value(KEY + "jwks", WebAddresses::secure, WebAddresses.SECURE);
             Optional<Path> trust = reader.value(KEY + "trust", Formation::path, "a PEM file");
             Optional<String> name = reader.value(KEY + "name-claim", AdminSettings::text, CLAIM);
@@ -104,7 +104,7 @@ final class AdminSettings {
             if (issuer.isEmpty()) {
                 boolean rest = !audience.isEmpty() || jwks.isPresent() || trust.isPresent() || roles.isAny();
                 if (rest || name.isPresent() || role.isPresent()) {
-                    problems.add(KEY + "issuer: is missing (expected the issuer as its tokens spell it)");
+                    problems.add(KEY + "issuer: is missing (expected the issuer exactly as in its tokens)");
                 }
                 return Optional.empty();
             }
@@ -120,15 +120,15 @@ final class AdminSettings {
                 NodeSettings.AdminClients roles,
                 List<String> problems) {
             if (audience.isEmpty()) {
-                problems.add(KEY
-                        + "audience: is missing (without it a token that was meant for any other service would do)");
+                problems.add(
+                        KEY + "audience: is missing (without it, tokens issued for other services would be accepted)");
             }
             if (!roles.isAny()) {
-                problems.add(KEY + "viewers: is missing, as are operators and admins (nobody would have a role)");
+                problems.add(KEY + "viewers: is missing, as are operators and admins (expected at least one of them)");
             }
             if (jwks.isEmpty() && WebAddresses.secure(issuer).isEmpty()) {
-                problems.add(KEY + "issuer: does not lead to its keys (expected " + WebAddresses.SECURE + ", or " + KEY
-                        + "jwks beside it)");
+                problems.add(KEY + "issuer: cannot be used for key discovery (expected " + WebAddresses.SECURE + ", or "
+                        + KEY + "jwks as well)");
             }
         }
     }

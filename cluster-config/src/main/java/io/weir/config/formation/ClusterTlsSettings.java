@@ -24,8 +24,8 @@ final class ClusterTlsSettings {
         } else if (profile != Profile.LOCAL && !allowPlaintext) {
             problems.add(KEY + ": is missing (the profile "
                     + EnumWords.of(profile)
-                    + " expects certificate, key and trust; weir cert local --node NAME makes them to try things out,"
-                    + " and " + KEY + ".allow-plaintext = true does without, in a network that nobody else can reach)");
+                    + " expects certificate, key and trust; weir cert local --node NAME creates them for testing, and "
+                    + KEY + ".allow-plaintext = true disables TLS, for isolated networks only)");
         }
         return Optional.empty();
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** JSON in encodings that it had before RFC 8259, or never had, and that clients send all the same. */
 public final class JsonEncoding {
-    public static final String SENT_AS_FORM = "It is JSON, and its Content-Type says that it is a form";
+    public static final String SENT_AS_FORM = "The body is JSON, but its Content-Type declares a form";
 
     private JsonEncoding() {}
 

@@ -57,7 +57,7 @@ public final class JsonText {
     /** @param tree whether to make one */
     public static Result read(byte[] text, JsonLimits limits, boolean tree) {
         if (!isPlainUtf8(text)) {
-            return new Result(null, NOT_JSON.withDetail("It is not UTF-8 without a byte order mark"));
+            return new Result(null, NOT_JSON.withDetail("The body is not UTF-8 without a byte order mark"));
         }
         JsonText reading = new JsonText(limits, tree);
         try (JsonParser parser = FACTORY.createParser(text)) {
@@ -100,7 +100,7 @@ public final class JsonText {
             begun = true;
         }
         if (!begun) {
-            refused = NOT_JSON.withDetail("It is empty");
+            refused = NOT_JSON.withDetail("The body is empty");
         }
     }
 
@@ -160,8 +160,8 @@ public final class JsonText {
         if (name.length() > limits.name()) {
             refusal(object.parent(), false, "has a name longer than " + limits.name() + " characters");
         } else if (!object.name(name) && !limits.duplicates()) {
-            refused = NOT_JSON.withDetail("A name is there twice")
-                    .withErrors(List.of(Fault.at(JsonLevel.pointer(object, false), "is there twice")));
+            refused = NOT_JSON.withDetail("A name appears twice")
+                    .withErrors(List.of(Fault.at(JsonLevel.pointer(object, false), "appears twice")));
         } else if (object.count() > limits.members()) {
             refusal(object.parent(), false, "has more than " + limits.members() + " members");
         }

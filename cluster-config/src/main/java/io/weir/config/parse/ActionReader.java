@@ -29,7 +29,7 @@ final class ActionReader {
                 .filter(fields::has)
                 .count();
         if (count != 1) {
-            String message = count == 0 ? "says nothing about what to do" : "says several things to do";
+            String message = count == 0 ? "has no action" : "has more than one action";
             fields.mistakes().add(fields.place(), message, "exactly one of to, redirect, respond");
         }
         return forward.or(() -> redirect).or(() -> respond).orElse(new Action.Forward(List.of()));
@@ -67,7 +67,7 @@ final class ActionReader {
         if (!upstream.isEmpty()) {
             reading.names().use(Names.Kind.UPSTREAM, upstream, fields.place("upstream"));
             if (!seen.add(upstream)) {
-                fields.mistake("upstream", "upstream \"" + upstream + "\" is there twice", "each upstream once");
+                fields.mistake("upstream", "upstream \"" + upstream + "\" appears twice", "each upstream once");
             }
         }
         return new Action.Target(upstream, weight);
@@ -79,7 +79,7 @@ final class ActionReader {
         String location = fields.required(
                 "location",
                 ActionReader::location,
-                "a path or an http(s) URL; {path} and {query} may stand in it",
+                "a path or an http(s) URL, which may contain {path} and {query}",
                 "/");
         fields.end();
         return new Action.Redirect(status, location);
@@ -109,7 +109,7 @@ final class ActionReader {
             fields.mistake("body", "has " + body.length() + " characters", "at most " + MAX_BODY_LENGTH);
         }
         if (!body.isEmpty() && (status == 204 || status == 205 || status == 304)) {
-            fields.mistake("body", "an answer with status " + status + " has no body", "no body");
+            fields.mistake("body", "a response with status " + status + " has no body", "no body");
         }
         return new Action.Respond(status, body, type);
     }
@@ -131,7 +131,7 @@ final class ActionReader {
             fields.mistakes().add(fields.place(), "needs one of strip-prefix and prefix", "exactly one");
         }
         if (fields.has("prefix") != fields.has("replacement")) {
-            fields.mistakes().add(fields.place(), "prefix and replacement belong together", "both");
+            fields.mistakes().add(fields.place(), "prefix and replacement must be set together", "both");
         }
         return new Rewrite(strip.or(() -> prefix).orElse("/"), replacement.orElse(""), maps);
     }
@@ -139,8 +139,8 @@ final class ActionReader {
     private static Optional<String> prefix(Fields fields, String field, Optional<PathPattern> path) {
         Optional<String> prefix = fields.value(field, PathPattern::literal, PathPattern.LITERAL);
         if (prefix.isPresent() && path.isPresent() && !path.get().beginsWith(prefix.get())) {
-            String message = "is no prefix of the path " + path.get().text();
-            fields.mistake(field, message, "what every matching path begins with");
+            String message = "is not a prefix of the path " + path.get().text();
+            fields.mistake(field, message, "a prefix of every matching path");
         }
         return prefix;
     }

@@ -87,7 +87,7 @@ final class AdaptationReader {
             reading.mistakes().add(fields.place(), "needs one of request and response", "exactly one");
         }
         if (request && fields.has("status")) {
-            fields.mistake("status", "is of a request", "an answer's status, or none");
+            fields.mistake("status", "does not apply to requests", "status only with response");
         }
         String method = fields.value("method", Terms::method, Terms.METHOD).orElse(request ? POST : GET);
         String path =
@@ -114,7 +114,7 @@ final class AdaptationReader {
         Optional<String> back = proof.ofReturn();
         back.ifPresent(wrong -> fields.mistake(
                 "response",
-                "undoes the rules of requests, but not what they do: of a body that went there and back, " + wrong,
+                "reverses the request rules but does not restore the body: after a round trip, " + wrong,
                 "the opposite rules in the opposite order"));
     }
 
@@ -122,7 +122,7 @@ final class AdaptationReader {
         for (int i = 0; i < places.size(); i++) {
             Fields at = places.get(i);
             proof.of(examples.get(i))
-                    .ifPresent(wrong -> at.mistake("becomes", "the example " + wrong, "what the rules make"));
+                    .ifPresent(wrong -> at.mistake("becomes", "the example " + wrong, "the result of the rules"));
         }
     }
 
@@ -164,8 +164,8 @@ final class AdaptationReader {
                 if (!named.contains(name)) {
                     fields.mistake(
                             field,
-                            "path:" + name + " is no parameter of a rule path",
-                            "a rule path with {" + name + "}");
+                            "path:" + name + " is not a parameter of a path rule",
+                            "a path rule with {" + name + "}");
                 }
             }
             for (AdaptationRule.Path path : paths) {
@@ -173,7 +173,7 @@ final class AdaptationReader {
                 missing.removeAll(parameters(path.from()));
                 missing.removeAll(moved);
                 for (String name : missing) {
-                    String message = "nothing gives {" + name + "} of the path " + path.to() + " a value";
+                    String message = "no rule gives {" + name + "} of the path " + path.to() + " a value";
                     fields.mistake(field, message, "a move to path:" + name);
                 }
             }

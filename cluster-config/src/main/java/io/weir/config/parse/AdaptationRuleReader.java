@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one rule of an adaptation: a mapping with one word. */
 final class AdaptationRuleReader {
-    static final String EXPECTED = "a mapping with one word, e.g. { rename: { from: /a, to: /b } }";
+    static final String EXPECTED = "a mapping with one operation, e.g. { rename: { from: /a, to: /b } }";
     static final String FORM = "text, number or boolean";
     private static final String WORDS =
-            "one of rename, move, copy, default, set, compute, drop, convert, map, path (requests), status (answers)";
+            "one of rename, move, copy, default, set, compute, drop, convert, map, path (requests), status (responses)";
     private static final String WHEN = "a mapping such as { methods: [POST], path: \"/{id}\" }";
     private static final String PLACE = "a JSON Pointer, or header:NAME, query:NAME, path:PARAMETER";
     private static final String ANSWER_PLACE = "a JSON Pointer, or header:NAME";
@@ -86,7 +86,8 @@ final class AdaptationRuleReader {
                 .filter(fields::has)
                 .count();
         if (words > 1 || words == 0 && (fields.isEmpty() || fields.has("when"))) {
-            fields.mistakes().add(fields.place(), words == 0 ? "says nothing" : "has more than one word", WORDS);
+            fields.mistakes()
+                    .add(fields.place(), words == 0 ? "has no operation" : "has more than one operation", WORDS);
         }
         return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
     }
@@ -97,7 +98,7 @@ final class AdaptationRuleReader {
                     List<String> methods = when.oneOrMore("methods", Terms.METHOD, Terms::method);
                     Optional<String> path = when.value("path", AdaptationRuleReader::pattern, PathPattern.EXPECTED);
                     if (when.isEmpty() || when.isEmptyList("methods")) {
-                        fields.mistake("when", "names no requests", WHEN);
+                        fields.mistake("when", "has no condition", WHEN);
                     }
                     when.end();
                     return new AdaptationRule.When(methods, path);
@@ -114,15 +115,15 @@ final class AdaptationRuleReader {
         ValuePlace to = place(of, "to");
         Form as = of.value("as", AdaptationRuleReader::form, FORM).orElse(Form.AS_IS);
         if (from.equals(to)) {
-            of.mistake("to", "is where it comes from", "another place");
+            of.mistake("to", "is the same as the source", "another location");
         } else if (from.inBody() && to.inBody()) {
             checkBody(of, word, from, to);
         } else if (word == Word.RENAME && from.kind() != to.kind()) {
             of.mistake("to", "is another part of the message", "the same part, or move in place of rename");
         } else if (from.inBody() && !RulePlaces.isSingle(from)) {
-            of.mistake("from", "is many values", "a pointer without *");
+            of.mistake("from", "selects multiple values", "a pointer without *");
         } else if (to.inBody() && word != Word.COPY && !RulePlaces.isSingle(to)) {
-            of.mistake("to", "is many places", "a pointer without *, or copy in place of move");
+            of.mistake("to", "selects multiple locations", "a pointer without *, or copy in place of move");
         }
         of.end();
         return new AdaptationRule.Move(word, from, to, as);
@@ -133,7 +134,7 @@ final class AdaptationRuleReader {
         if (word == Word.RENAME && !parent(from).equals(parent(to))) {
             of.mistake("to", "is in another object", "the same object, or move in place of rename");
         } else if (!RulePlaces.areParallel(from, to) && !spreads) {
-            of.mistake("to", "is not of the same elements", "a pointer that is the same as far as its last *");
+            of.mistake("to", "refers to different array elements", "a pointer that is the same up to its last *");
         }
     }
 
@@ -144,15 +145,18 @@ final class AdaptationRuleReader {
 
     private AdaptationRule compute(Fields of) {
         ValuePlace at = at(of);
-        String expected = "text with places in braces, e.g. \"{/first} {/last}\"";
+        String expected = "text with locations in braces, e.g. \"{/first} {/last}\"";
         String template = of.required("value", Terms::any, expected, "");
         if (!RulePlaces.isTemplate(template)) {
-            of.mistake("value", "is no template", expected);
+            of.mistake("value", "is not a template", expected);
         }
         for (ValuePlace read : RulePlaces.read(template)) {
             check(of, "value", read);
             if (read.inBody() && !RulePlaces.isSingle(read) && !(at.inBody() && RulePlaces.areParallel(read, at))) {
-                of.mistake("value", "{" + read + "} is many values", "the elements of " + at + ", or one place");
+                of.mistake(
+                        "value",
+                        "{" + read + "} selects multiple values",
+                        "the elements of " + at + ", or one location");
             }
         }
         of.end();
@@ -168,7 +172,7 @@ final class AdaptationRuleReader {
                 .filter(place -> !place.name().isEmpty()));
         places.forEach(place -> check(fields, "drop", place));
         if (fields.isEmptyList("drop")) {
-            fields.mistake("drop", "is empty", "at least one place");
+            fields.mistake("drop", "is empty", "at least one location");
         }
         return Optional.of(new AdaptationRule.Drop(places));
     }
@@ -191,7 +195,7 @@ final class AdaptationRuleReader {
         } else if (!of.has("values")) {
             of.missing("values", expected);
         } else {
-            of.mistake("values", "is no table", expected);
+            of.mistake("values", "is not a table", expected);
         }
         Optional<String> otherwise = of.has("default") ? Optional.of(value(of, "default")) : Optional.empty();
         of.end();
@@ -205,7 +209,7 @@ final class AdaptationRuleReader {
             of.mistake("to", "only one of from and to ends with /**", "both, or none");
         }
         if (side == Side.ANSWER) {
-            fields.mistake("path", "is of an answer", "a rule of requests");
+            fields.mistake("path", "does not apply to responses", "a request rule");
         }
         of.end();
         return new AdaptationRule.Path(from, to);
@@ -226,11 +230,11 @@ final class AdaptationRuleReader {
             if (key.isPresent() && value.isPresent()) {
                 statuses.put(key.get(), value.get());
             } else {
-                fields.mistakes().add(place, "is no status to be changed", STATUS);
+                fields.mistakes().add(place, "is not a status that can be changed", STATUS);
             }
         });
         if (side == Side.REQUEST) {
-            fields.mistake("status", "is of a request", "a rule of answers");
+            fields.mistake("status", "does not apply to requests", "a response rule");
         } else if (statuses.isEmpty()) {
             fields.mistake("status", "changes nothing", "at least one status");
         }
@@ -244,7 +248,7 @@ final class AdaptationRuleReader {
     private ValuePlace at(Fields of) {
         ValuePlace at = place(of, "at");
         if (at.inBody() && at.name().isEmpty()) {
-            of.mistake("at", "is the whole body", "a place in it");
+            of.mistake("at", "is the whole body", "a location inside the body");
         }
         return at;
     }
@@ -261,12 +265,12 @@ final class AdaptationRuleReader {
             case HEADER -> {
                 String name = place.name().toLowerCase(Locale.ROOT);
                 if (!Terms.mayEdit(name) || OF_THE_MESSAGE.contains(name)) {
-                    of.mistake(field, place + " is not for rules", "another field");
+                    of.mistake(field, place + " cannot be used in rules", "another header");
                 }
             }
             default -> {
                 if (side == Side.ANSWER) {
-                    of.mistake(field, "an answer has no " + place, ANSWER_PLACE);
+                    of.mistake(field, "a response has no " + place, ANSWER_PLACE);
                 }
             }
         }

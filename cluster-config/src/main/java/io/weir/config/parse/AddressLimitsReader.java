@@ -18,7 +18,7 @@ final class AddressLimitsReader {
                 .orElse(0.0);
         int burst = Numbers.integer(fields, "new-connections-burst", usualBurst(rate), 1, MAX_BURST);
         if (fields.has("new-connections-burst") && !fields.has("new-connections-per-address")) {
-            String message = "has no meaning without new-connections-per-address";
+            String message = "has no effect without new-connections-per-address";
             fields.mistake("new-connections-burst", message, "both, or none");
         }
         return new PerAddress(connections, rate, burst);

@@ -19,7 +19,7 @@ final class AddressPolicyReader {
         }
         for (String field : List.of("allow", "deny")) {
             if (fields.tree(field) instanceof Tree.Sequence list && list.items().isEmpty()) {
-                fields.mistake(field, "is empty", "at least one network, or no field");
+                fields.mistake(field, "is empty", "at least one network, or omit the field");
             }
         }
         return new Protection.Address(name, allow, deny);

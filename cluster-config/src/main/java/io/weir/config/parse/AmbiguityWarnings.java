@@ -52,9 +52,9 @@ final class AmbiguityWarnings {
                         .ifPresent(mapping -> found.add(new Warnings.Warning(
                                 policy.name(),
                                 "policy \"" + policy.name() + "\": a token whose " + mapping.consumer() + " is \""
-                                        + names.get(0) + "\" is taken for that consumer"
+                                        + names.get(0) + "\" is treated as that consumer"
                                         + (names.size() > 1 ? " (likewise for " + (names.size() - 1) + " more)" : "")
-                                        + "; where people choose their names, set `consumer: { by-name: false }`")));
+                                        + "; if users can choose their names, set `consumer: { by-name: false }`")));
             }
         }
     }
@@ -102,8 +102,8 @@ final class AmbiguityWarnings {
                 found.add(new Warnings.Warning(
                         "",
                         "routes \"" + other.name() + "\" and \"" + route.name()
-                                + "\" have different policies, but many backends take their paths for the"
-                                + " same; if these do not, set `paths` of the upstream"));
+                                + "\" have different policies, but many backends treat their paths as equal; if yours do not, set "
+                                + "`paths` of the upstream"));
             }
         }
     }

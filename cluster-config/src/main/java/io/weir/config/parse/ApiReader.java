@@ -74,7 +74,7 @@ final class ApiReader {
             fields.mistake("versions", "is empty", "at least one version");
         }
         if (versions.stream().filter(Api.Version::isDefault).count() > 1) {
-            String expected = "one, or none: then a request that names no version is answered 404";
+            String expected = "one, or none: then a request without a version gets 404";
             fields.mistake("versions", "has more than one default", expected);
         }
         return versions;
@@ -137,7 +137,9 @@ final class ApiReader {
             if (fields.has(field)) {
                 fields.tree(field);
                 fields.mistake(
-                        field, "is beside adapt", "one of them: an adaptation goes where the other version goes");
+                        field,
+                        "cannot be combined with adapt",
+                        "one of them: an adapted version uses the target of the other version");
             }
         }
 
@@ -176,8 +178,8 @@ final class ApiReader {
                 }
                 if (!seen.add(from)) {
                     if (from.equals(first.name())) {
-                        String message = "goes in a circle: " + String.join(", ", seen) + ", " + from;
-                        mistakes.add(at, message, "a chain that ends with a version of its own");
+                        String message = "forms a cycle: " + String.join(", ", seen) + ", " + from;
+                        mistakes.add(at, message, "a chain that ends with a version that is not adapted");
                     }
                     return null;
                 }

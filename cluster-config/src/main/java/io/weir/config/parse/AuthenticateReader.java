@@ -44,7 +44,7 @@ final class AuthenticateReader {
             if (EditedHead.told(name).isEmpty()) {
                 mistakes.add(place, "cannot be forwarded", Terms.FIELD);
             } else if (template.isEmpty()) {
-                mistakes.add(place, "is no template", TEMPLATE);
+                mistakes.add(place, "is not a template", TEMPLATE);
             } else {
                 templates.put(name, template.get());
             }
@@ -82,7 +82,7 @@ final class AuthenticateReader {
             return Optional.empty();
         }
         if (fields.has("any-of") && fields.has("all-of")) {
-            fields.mistakes().add(fields.place(), "has both", BRANCHES);
+            fields.mistakes().add(fields.place(), "has both any-of and all-of", BRANCHES);
         }
         Optional<Requirement> branch = branch(fields, depth + 1);
         fields.end();
@@ -101,7 +101,7 @@ final class AuthenticateReader {
             fields.mistakes()
                     .add(
                             fields.place(),
-                            "has anonymous in a place where it cannot be",
+                            "has anonymous in a position where it is not allowed",
                             "the last of the outermost any-of");
         }
     }

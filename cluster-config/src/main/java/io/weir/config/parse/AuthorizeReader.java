@@ -26,7 +26,7 @@ final class AuthorizeReader {
             "certificate",
             "cel",
             "groups");
-    private static final String CEL = "an expression that is true or false, about " + Variables.names();
+    private static final String CEL = "a boolean expression over " + Variables.names();
     private static final String TEXT = "text of at most 500 characters";
     private static final int MAX_DEPTH = 8;
     private static final int MAX_LENGTH = 500;

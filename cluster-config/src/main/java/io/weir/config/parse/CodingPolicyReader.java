@@ -52,7 +52,7 @@ final class CodingPolicyReader {
             }
             levels.put(coding, Numbers.integer(fields, field, coding.usualLevel(), 1, coding.mostLevel()));
             if (!codings.contains(coding)) {
-                fields.mistake(field, "is none of encodings", "levels of what is in encodings");
+                fields.mistake(field, "is not listed in encodings", "levels only for the listed encodings");
             }
         }
         fields.end();
@@ -82,7 +82,7 @@ final class CodingPolicyReader {
 
     private static void some(Fields fields, String field, List<?> all) {
         if (fields.isEmptyList(field) && all.isEmpty()) {
-            fields.mistake(field, "has nothing in it", "at least one, or no such field for the usual ones");
+            fields.mistake(field, "is empty", "at least one, or omit the field for the defaults");
         }
     }
 

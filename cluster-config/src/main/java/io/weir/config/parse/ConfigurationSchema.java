@@ -147,7 +147,7 @@ public final class ConfigurationSchema {
         for (String field : fields) {
             List<String> at = with(place, field);
             String now = earlier.get(name(at));
-            properties.set(field, now == null ? value(at) : value(at).put("description", "Now called " + now));
+            properties.set(field, now == null ? value(at) : value(at).put("description", "Renamed to " + now));
         }
         schema.put("additionalProperties", false);
     }

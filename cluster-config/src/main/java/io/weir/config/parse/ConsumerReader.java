@@ -24,7 +24,7 @@ final class ConsumerReader {
                     + " or $pbkdf2-sha512$; never the password itself, nor $apr1$, {SHA} or crypt, which are guessed too"
                     + " quickly";
     private static final String CERTIFICATE =
-            "what a certificate is known by: a name such as spiffe://example.com/a, CN=..., or its SHA-256 in hex";
+            "a certificate identity: a name such as spiffe://example.com/a, CN=..., or its SHA-256 in hex";
     private static final String CERTIFICATE_NAME = "certificate";
     private static final String USER_NAME = "user name";
     private static final String USERNAME = "a user name without a colon, at most 100 characters";
@@ -111,8 +111,8 @@ final class ConsumerReader {
             return fields.items("jwt", EXPECTED, (item, path) -> {
                 Fields subject = Fields.of(fields.reading(), item, path, EXPECTED);
                 Consumer.TokenSubject read = new Consumer.TokenSubject(
-                        subject.required("issuer", Terms::fieldText, "the issuer, as tokens spell it", ""),
-                        subject.required("subject", Terms::fieldText, "what its tokens call this consumer", ""));
+                        subject.required("issuer", Terms::fieldText, "the issuer, exactly as in the tokens", ""),
+                        subject.required("subject", Terms::fieldText, "the subject of this consumer's tokens", ""));
                 subject.end();
                 note(fields.reading().checks(), read, subject.place());
                 return read;
@@ -147,7 +147,7 @@ final class ConsumerReader {
                 if (counts.merge(key.id(), 1, Integer::sum) == 1) {
                     fields.reading().checks().unique(KEY_ID, key.id(), one.place("id"));
                 } else if (counts.getOrDefault(key.id(), 0) > SignatureKey.MAX_OF_AN_ID || !seen.add(key)) {
-                    one.mistake("id", "is there too often", "at most " + SignatureKey.MAX_OF_AN_ID + " different keys");
+                    one.mistake("id", "is used too often", "at most " + SignatureKey.MAX_OF_AN_ID + " different keys");
                 }
                 seen.add(key);
                 return key;
@@ -163,7 +163,7 @@ final class ConsumerReader {
             String wanted = algorithm.isShared() ? "secret" : "public-key";
             String other = algorithm.isShared() ? "public-key" : "secret";
             if (fields.has(other)) {
-                fields.mistake(other, "is not for " + algorithm.word(), wanted);
+                fields.mistake(other, "does not apply to " + algorithm.word(), wanted);
             } else if (!fields.has(wanted)) {
                 fields.missing(wanted, Terms.SECRET);
             }

@@ -50,16 +50,16 @@ final class CorsReader {
         List<String> words =
                 fields.oneOrMore(field, expected, text -> text.equals("*") ? Optional.of(text) : parse.apply(text));
         if (words.contains("*") && words.size() > 1) {
-            fields.mistake(field, "has others beside *, which is all of them", "* alone, or a list without it");
+            fields.mistake(field, "combines * with other values", "* alone, or a list without it");
         }
         if (fields.isEmptyList(field)) {
-            fields.mistake(field, "is empty", "at least one, or no field");
+            fields.mistake(field, "is empty", "at least one, or omit the field");
         }
         return words;
     }
 
     private static Duration maxAge(Fields fields) {
-        String expected = "a duration with its unit, at most 1d; 0: browsers ask each time";
+        String expected = "a duration with its unit, at most 1d; 0 disables preflight caching";
         return fields.value(
                         "max-age",
                         text -> Units.duration(text)
@@ -79,14 +79,17 @@ final class CorsReader {
             return;
         }
         if (cors.origins().equals(BrowserPolicy.ANY)) {
-            fields.mistake("credentials", "are let in from every origin", "a list of origins beside credentials");
+            fields.mistake(
+                    "credentials",
+                    "cannot be allowed for every origin",
+                    "a list of origins when credentials are allowed");
         } else if (cors.origins().contains("null")) {
-            String message = "are let in from the origin null, which any page can take on";
-            fields.mistake("credentials", message, "origins without null beside credentials");
+            String message = "cannot be allowed for the origin null, which any page can use";
+            fields.mistake("credentials", message, "origins without null when credentials are allowed");
         }
         if (cors.exposed().equals(BrowserPolicy.ANY)) {
-            String message = "is *, which browsers take for a name where there are credentials";
-            fields.mistake("expose", message, "a list of names beside credentials");
+            String message = "is *, which is not a wildcard in requests with credentials";
+            fields.mistake("expose", message, "a list of names when credentials are allowed");
         }
     }
 }

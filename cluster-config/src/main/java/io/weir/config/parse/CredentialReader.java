@@ -96,8 +96,7 @@ final class CredentialReader {
 
         static Optional<Credential> read(Fields fields) {
             List<Credential> places = new ArrayList<>();
-            Optional<String> scheme =
-                    fields.value("scheme", Terms::field, "a word that stands before the key, e.g. Token");
+            Optional<String> scheme = fields.value("scheme", Terms::field, "a word that precedes the key, e.g. Token");
             fields.value("header", Terms::field, Terms.FIELD)
                     .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.HEADER, name, scheme)));
             fields.value("query", Terms::queryName, "a query parameter's name")
@@ -114,7 +113,7 @@ final class CredentialReader {
                 fields.mistakes().add(fields.place(), "needs one of header, query and cookie", "exactly one");
             }
             if (scheme.isPresent() && !fields.has("header")) {
-                fields.mistake("scheme", "has no meaning here", "a header");
+                fields.mistake("scheme", "has no effect here", "a header");
             }
             return places.stream().findFirst();
         }
@@ -122,7 +121,7 @@ final class CredentialReader {
 
     /** Reads and writes {@code hmac} of a policy. */
     private static final class HmacReader {
-        private static final String HEADER = "request-line or a field's name in lower case";
+        private static final String HEADER = "request-line or a header name in lower case";
         private static final String ALGORITHM = "hmac-sha256, hmac-sha384 or hmac-sha512";
 
         private HmacReader() {}
@@ -154,7 +153,7 @@ final class CredentialReader {
     private static final class ForwardAuthReader {
         static final Duration TIMEOUT = Duration.ofSeconds(2);
         static final List<String> REQUEST_FIELDS = List.of("Authorization", "Cookie");
-        private static final String FIELDS = "fields that are not of the connection, e.g. [Authorization, X-Api-Key]";
+        private static final String FIELDS = "end-to-end headers, e.g. [Authorization, X-Api-Key]";
         private static final URI NOWHERE = URI.create("https://nowhere.invalid/");
 
         private ForwardAuthReader() {}

@@ -238,7 +238,7 @@ final class CrossChecks {
     private void checkRules(PolicyKind<?> kind, Policy policy, Taker taker, Map<String, Policy> byName) {
         String owner = "\"" + policy.name() + "\"";
         if (kind.identifiesBy(policy) && !authenticates(taker, byName)) {
-            String message = owner + " depends on the consumer, but nothing here identifies one";
+            String message = owner + " depends on the consumer, but no policy here identifies one";
             mistakes.add(taker.policiesAt, message, "an authenticate policy as well");
         }
         if (kind.has(PolicyKind.Rule.NOT_WITH_GRPC)
@@ -266,8 +266,7 @@ final class CrossChecks {
     /** A rule that could let nobody pass. */
     private void checkCertificate(Policy.Authorize authorize, Taker taker) {
         if (authorize.rule().asksForCertificate() && !clientsAreAsked) {
-            String message =
-                    "\"" + authorize.name() + "\" asks for a client certificate, but no listener asks clients for one";
+            String message = "\"" + authorize.name() + "\" requires a client certificate, but no listener requests one";
             mistakes.add(taker.policiesAt, message, "a listener with tls.client");
         }
     }
@@ -293,7 +292,7 @@ final class CrossChecks {
     private void checkCalls(Upstream upstream, String owner, Taker taker, Map<String, Policy> policies) {
         for (String name : taker.policies) {
             if (PolicyKind.callsGrpc(policies.get(name)) && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
-                String message = "\"" + name + "\" calls gRPC, but " + owner + " speaks HTTP/1.1";
+                String message = "\"" + name + "\" calls gRPC, but " + owner + " uses HTTP/1.1";
                 mistakes.add(taker.policiesAt, message, "protocol: h2 of the upstream");
             }
         }
@@ -302,7 +301,7 @@ final class CrossChecks {
     /** A key must be something that requests of this route can have. */
     private void checkKey(RequestKey key, String owner, Taker taker, Map<String, Policy> byName) {
         if (key.isOfConsumer() && !authenticates(taker, byName)) {
-            String message = owner + " goes by " + key + ", but nothing here identifies a consumer";
+            String message = owner + " is keyed by " + key + ", but no policy here identifies a consumer";
             mistakes.add(taker.policiesAt, message, "an authenticate policy as well");
         }
         checkPath(key, owner, taker);
@@ -310,7 +309,7 @@ final class CrossChecks {
 
     private void checkPath(RequestKey key, String owner, Taker taker) {
         if (key.kind() == RequestKey.Kind.PATH && !taker.parameters().contains(key.name())) {
-            String message = owner + " goes by path:" + key.name() + ", but the path has no {" + key.name() + "}";
+            String message = owner + " is keyed by path:" + key.name() + ", but the path has no {" + key.name() + "}";
             mistakes.add(taker.at, message, "a path with that parameter");
         }
     }

@@ -10,7 +10,7 @@ public final class DocumentReader {
     /** Longer texts are refused: about 100,000 routes. */
     public static final int MAX_CHARACTERS = 16 * 1024 * 1024;
 
-    private static final String VERSION = "weir: 1, the version of the document's format";
+    private static final String VERSION = "weir: 1, the version of the configuration format";
 
     private DocumentReader() {}
 
@@ -33,7 +33,7 @@ public final class DocumentReader {
         try {
             tree = tree(text, fileName, mistakes, lists);
         } catch (SyntaxException e) {
-            mistakes.add(e.at(), "", e.reason(), "a YAML or JSON document");
+            mistakes.add(e.at(), "", e.reason(), "a configuration in YAML or JSON");
             return ParseResult.wrong(mistakes.sorted());
         }
         GatewayDocument document = document(reading, tree, lists);

@@ -81,7 +81,7 @@ public final class DocumentText {
         try {
             Tree tree = DocumentReader.tree(text, "", new Mistakes(""), items);
             if (!(tree instanceof Tree.Mapping root)) {
-                throw new IllegalArgumentException("a document is a mapping");
+                throw new IllegalArgumentException("the configuration is not a mapping");
             }
             root.entries().forEach((field, entry) -> {
                 if (entry.value() instanceof Tree.Sequence aliased) {
@@ -90,7 +90,7 @@ public final class DocumentText {
             });
             return form.document(root);
         } catch (SyntaxException e) {
-            throw new IllegalArgumentException("the text of a valid document can be read", e);
+            throw new IllegalArgumentException("a validated configuration cannot be parsed", e);
         }
     }
 

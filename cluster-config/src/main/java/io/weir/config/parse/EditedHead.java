@@ -48,31 +48,32 @@ public enum EditedHead {
 
     private Optional<Refusal> refusal(How how, String name) {
         if (!Terms.mayEdit(name)) {
-            String message = "belongs to the connection or frames the message; it cannot be edited";
-            return refused(message, this == REQUEST && name.equals("host") ? "X-Forwarded-Host, or another field" : "");
+            String message = "is a hop-by-hop or framing header; it cannot be edited";
+            return refused(
+                    message, this == REQUEST && name.equals("host") ? "X-Forwarded-Host, or another header" : "");
         } else if (name.equals("x-request-id")) {
-            return refused("is what the gateway's log knows the request by; it cannot be edited", "another field");
+            return refused("identifies the request in the gateway's log; it cannot be edited", "another header");
         }
         return this == REQUEST ? ofRequest(how, name) : ofAnswer(name);
     }
 
     private static Optional<Refusal> ofRequest(How how, String name) {
         if (name.equals("via")) {
-            return refused("is written by every gateway (RFC 9110 §7.6.3); it cannot be edited", "another field");
+            return refused("is written by every gateway (RFC 9110 §7.6.3); it cannot be edited", "another header");
         } else if (name.equals("grpc-timeout")) {
-            return refused("is what is left of the client's time; it cannot be edited", "timeouts of the upstream");
+            return refused("carries the client's deadline; it cannot be edited", "timeouts of the upstream");
         } else if (OF_THE_CLIENT.contains(name) && (how == How.ADD || how == How.RENAME)) {
-            return refused("is written by the gateway, and would be there twice", "set, which replaces it, or remove");
+            return refused("is written by the gateway and would be duplicated", "set, which replaces it, or remove");
         }
         return Optional.empty();
     }
 
     private Optional<Refusal> ofAnswer(String name) {
         if (name.equals("date")) {
-            return refused("is when the answer was made; it cannot be edited", "another field");
+            return refused("is the time of the response; it cannot be edited", "another header");
         } else if (name.equals("via") && this == BACKENDS_ANSWER) {
             return refused(
-                    "is written by the gateway afterwards", "response-headers of the route, or a policy headers");
+                    "is written by the gateway afterwards", "response-headers of the route, or a headers policy");
         }
         return Optional.empty();
     }

@@ -18,7 +18,7 @@ final class FieldEditsReader {
                 name, read(fields, "request", EditedHead.REQUEST), read(fields, "response", EditedHead.ANSWER));
         fields.end();
         if (headers.request().isEmpty() && headers.response().isEmpty()) {
-            fields.mistakes().add(fields.place(), "edits nothing", "request or response with set, add, remove");
+            fields.mistakes().add(fields.place(), "has no edits", "request or response with set, add, remove");
         }
         return headers;
     }
@@ -41,13 +41,13 @@ final class FieldEditsReader {
         Mistakes mistakes = fields.mistakes();
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> spelled = new LinkedHashMap<>();
-        fields.pairs(field, "a mapping of field names to values", (name, value, place) -> {
+        fields.pairs(field, "a mapping of header names to values", (name, value, place) -> {
             if (Terms.field(name).isEmpty()) {
-                mistakes.add(place, "is not a field name", Terms.FIELD);
+                mistakes.add(place, "is not a header name", Terms.FIELD);
             } else if (Terms.fieldValue(value).isEmpty()) {
-                mistakes.add(place, "has a value that a field cannot carry", Terms.VALUE);
+                mistakes.add(place, "has an invalid header value", Terms.VALUE);
             } else if (spelled.putIfAbsent(name.toLowerCase(Locale.ROOT), name) != null) {
-                mistakes.add(place, "is there twice (field names ignore case)", "each field once");
+                mistakes.add(place, "appears twice (header names ignore case)", "each header once");
             } else if (head.allows(how, name, mistakes, place)) {
                 values.put(name, value);
             }

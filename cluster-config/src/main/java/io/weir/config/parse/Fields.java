@@ -66,7 +66,7 @@ public final class Fields {
             known.add(earlier);
             if (mapping.entries().containsKey(now)) {
                 Place place = new Place(entry.keyAt(), path.field(earlier));
-                reading.mistakes().add(place, "is there as " + now + " too", "one of the two names");
+                reading.mistakes().add(place, "is also set as " + now + ", its new name", "one of the two names");
             }
         }
         return this;
@@ -114,7 +114,7 @@ public final class Fields {
             return null;
         }
         if (entry.value() instanceof Scalar scalar && scalar.absent()) {
-            reading.mistakes().add(new Place(entry.keyAt(), at(field)), "has no value", "a value, or no field");
+            reading.mistakes().add(new Place(entry.keyAt(), at(field)), "has no value", "a value, or omit the field");
             return null;
         }
         return entry.value();

@@ -49,11 +49,11 @@ final class HealthReader {
         Range range = fields.value("status", HealthReader::range, STATUS).orElse(new Range(STATUS_FROM, STATUS_TO));
         for (String field : new String[] {"host", "status"}) {
             if (tcp && fields.has(field)) {
-                fields.mistake(field, "has no meaning for a tcp probe", "");
+                fields.mistake(field, "has no effect for a tcp probe", "");
             }
         }
         if (service.isPresent() && fields.has("status")) {
-            fields.mistake("status", "has no meaning for a gRPC probe", "");
+            fields.mistake("status", "has no effect for a gRPC probe", "");
         }
         Duration interval = Numbers.duration(fields, "interval", INTERVAL, Duration.ofMillis(50));
         Duration normal = TIMEOUT.compareTo(interval) <= 0 ? TIMEOUT : interval;

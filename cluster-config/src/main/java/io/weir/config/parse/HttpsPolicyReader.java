@@ -21,8 +21,8 @@ final class HttpsPolicyReader {
                 truth(fields, "preload"));
         fields.end();
         if (hsts.preload() && (!hsts.includeSubdomains() || hsts.maxAge().compareTo(YEAR) < 0)) {
-            String expected = "include-subdomains: true and max-age: 365d beside it";
-            fields.mistake("preload", "is asked for, but browsers would not take it", expected);
+            String expected = "include-subdomains: true and max-age: 365d as well";
+            fields.mistake("preload", "is set, but the requirements for preloading are not met", expected);
         }
         return hsts;
     }

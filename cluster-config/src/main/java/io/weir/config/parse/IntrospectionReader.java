@@ -25,9 +25,9 @@ final class IntrospectionReader {
     static Optional<Credential> read(Fields fields) {
         Credential read = new Credential.Introspection(
                 fields.required("endpoint", WebAddresses::secure, WebAddresses.SECURE, NOWHERE),
-                fields.required("client-id", Terms::fieldText, "who the gateway is there", ""),
+                fields.required("client-id", Terms::fieldText, "the gateway's client id at the provider", ""),
                 fields.required("client-secret", Terms::secretRef, Terms.SECRET, NOTHING),
-                fields.value("issuer", Terms::fieldText, "the issuer as its answers spell it"),
+                fields.value("issuer", Terms::fieldText, "the issuer exactly as in its responses"),
                 fields.oneOrMore("audience", JwtReader.AUDIENCE, Terms::fieldText),
                 JwtReader.requiredClaims(fields),
                 fields.value("cache", IntrospectionReader::cache, "a duration of at most 1h")

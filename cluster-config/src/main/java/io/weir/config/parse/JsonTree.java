@@ -47,7 +47,7 @@ final class JsonTree {
             }
             Tree tree = reader.value(Path.ROOT);
             if (parser.nextToken() != null) {
-                throw new SyntaxException(reader.here(), "there is more text after the document");
+                throw new SyntaxException(reader.here(), "there is more text after the top-level value");
             }
             return tree;
         } catch (JsonParseException e) {
@@ -99,7 +99,7 @@ final class JsonTree {
             Tree value = streamed ? items(key, field) : value(field);
             Tree.Entry first = entries.putIfAbsent(key, new Tree.Entry(keyAt, value));
             if (first != null) {
-                String where = "is there twice; the first one is in line "
+                String where = "appears twice; the first one is in line "
                         + first.keyAt().line();
                 mistakes.add(new Place(keyAt, field), where, "each field once");
             }

@@ -40,7 +40,7 @@ public final class JsonValues {
         try {
             return MAPPER.writeValueAsString(new JsonValues(mistakes).value(tree, path));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of JSON can be written", e);
+            throw new IllegalStateException("a JSON tree cannot be serialized", e);
         }
     }
 
@@ -50,7 +50,7 @@ public final class JsonValues {
         try {
             texts(MAPPER.readTree(json), texts);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("what was written as JSON is JSON", e);
+            throw new IllegalStateException("generated JSON cannot be parsed", e);
         }
         return texts;
     }
@@ -98,7 +98,7 @@ public final class JsonValues {
     private JsonNode number(Tree.Scalar scalar, Path path) {
         String text = scalar.text();
         if (!NUMBER.matcher(text).matches()) {
-            mistakes.add(new Place(scalar.at(), path), "is " + scalar.kind(), "a number of JSON; a text in quotes");
+            mistakes.add(new Place(scalar.at(), path), "is " + scalar.kind(), "a JSON number; a text in quotes");
             return NODES.numberNode(0);
         }
         boolean whole = text.chars().allMatch(c -> c == '-' || c >= '0' && c <= '9');

@@ -18,9 +18,9 @@ import java.util.Set;
 final class JwtReader {
     static final Duration LEEWAY = Duration.ofSeconds(30);
     private static final Duration MAX_LEEWAY = Duration.ofMinutes(5);
-    private static final String ISSUER = "the issuer as its tokens spell it, e.g. https://id.example.com";
+    private static final String ISSUER = "the issuer exactly as in its tokens, e.g. https://id.example.com";
     static final String FROM = "{ header: NAME }, { cookie: NAME } or { query: NAME }";
-    static final String AUDIENCE = "who the tokens are for, a text or a list of them";
+    static final String AUDIENCE = "the audience of the tokens, a string or a list of strings";
     private static final String KEYS = "an https URL, file:PATH or env:NAME of a JWK set or PEM";
     private static final String CLAIM = "a claim's name, e.g. sub or realm_access.roles";
     private static final Set<String> PUBLIC =
@@ -56,15 +56,15 @@ final class JwtReader {
                 fields.value("secret", Terms::secretRef, Terms.SECRET).map(TokenKeys.Shared::new);
         int ways = (fields.has("discovery") ? 1 : 0) + (fields.has("jwks") ? 1 : 0) + (fields.has("secret") ? 1 : 0);
         if (ways > 1) {
-            fields.mistakes().add(fields.place(), "has keys in two ways", "one of discovery, jwks, secret");
+            fields.mistakes().add(fields.place(), "has more than one key source", "one of discovery, jwks, secret");
         }
         if (ways == 0 && !issuer.isEmpty() && WebAddresses.secure(issuer).isEmpty()) {
             fields.mistake(
-                    "issuer", "does not lead to its keys", "an https URL, or discovery, jwks or secret beside it");
+                    "issuer", "cannot be used for key discovery", "an https URL, or discovery, jwks or secret as well");
         }
         TokenKeys found = listed.or(() -> secret).orElse(new TokenKeys.Discovered(document, trust));
         if (trust.isPresent() && (found instanceof TokenKeys.Kept || found instanceof TokenKeys.Shared)) {
-            fields.mistake("trust", "has no meaning here", "keys that are fetched");
+            fields.mistake("trust", "has no effect here", "trust only with keys fetched from a URL");
         }
         return found;
     }
@@ -82,7 +82,7 @@ final class JwtReader {
         List<String> named = fields.words(
                 "algorithms", expected, text -> suitable.contains(text) ? Optional.of(text) : Optional.empty());
         if (fields.has("algorithms") && named.isEmpty()) {
-            fields.mistake("algorithms", "names none", expected);
+            fields.mistake("algorithms", "is empty", expected);
         }
         return named;
     }
@@ -98,7 +98,9 @@ final class JwtReader {
     static Map<String, String> requiredClaims(Fields fields) {
         Map<String, String> claims = new LinkedHashMap<>();
         fields.pairs(
-                "required-claims", "claims and what they must be", (claim, value, place) -> claims.put(claim, value));
+                "required-claims",
+                "claims and their required values",
+                (claim, value, place) -> claims.put(claim, value));
         return claims;
     }
 

@@ -38,11 +38,11 @@ final class ListenerTcpReader {
             Optional<String> name = Terms.hostPattern(host).filter(pattern -> !pattern.startsWith("["));
             Mistakes mistakes = fields.mistakes();
             if (name.isEmpty()) {
-                mistakes.add(place, "is no name that TLS asks for", Terms.HOST);
+                mistakes.add(place, "is not a valid TLS server name", Terms.HOST);
             } else if (Terms.name(upstream).isEmpty()) {
                 mistakes.add(place, "is \"" + upstream + "\"", "the name of an upstream");
             } else if (byName.putIfAbsent(name.get(), upstream) != null) {
-                mistakes.add(place, "is there twice", "each name once");
+                mistakes.add(place, "appears twice", "each name once");
             } else {
                 fields.reading().names().use(Names.Kind.UPSTREAM, upstream, place);
             }
@@ -66,7 +66,7 @@ final class ListenerTcpReader {
     private static void noMeaning(Fields fields, String... names) {
         for (String name : names) {
             if (fields.has(name)) {
-                fields.mistake(name, "has no meaning on a listener with tcp", "");
+                fields.mistake(name, "has no effect on a listener with tcp", "");
             }
         }
     }
@@ -76,7 +76,7 @@ final class ListenerTcpReader {
         ListenerTls tls = ListenerTlsReader.read(fields);
         noMeaning(fields, "protocols");
         if (tls.client().filter(ListenerTls.Client::forward).isPresent()) {
-            fields.mistake("client", "has forward, which has no meaning on a listener with tcp", "no forward");
+            fields.mistake("client", "has forward, which has no effect on a listener with tcp", "no forward");
         }
         return new ListenerTls(
                 tls.certificates(), tls.standard(), tls.strictSni(), tls.profile(), List.of(), tls.client());

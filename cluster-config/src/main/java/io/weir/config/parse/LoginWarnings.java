@@ -165,14 +165,15 @@ final class LoginWarnings {
     private void callback(Login login, String host, Taker own, Optional<Taker> back) {
         String callback = login.oidc.callback();
         String where = host.isEmpty() ? "" : " on " + host;
-        String taken = back.map(taker -> "is taken by " + taker.name + ", which does not have the policy")
-                .orElse("is taken by no route");
+        String taken = back.map(taker -> "is matched by " + taker.name + ", which does not have the policy")
+                .orElse("is matched by no route");
         int open = own.path.indexOf("/**");
         String example = open > 0 && own.path.indexOf('{') < 0 ? own.path.substring(0, open) : "/PATH";
         add(
                 login,
                 "the callback " + callback + where + " " + taken
-                        + ", so no login can end: say `callback: " + example + "/oidc/callback` (a path of " + own.name
+                        + ", so no login can complete: set `callback: " + example + "/oidc/callback` (a path of "
+                        + own.name
                         + ", also to be registered with the issuer), and a `login` and `logout` there, or add a route"
                         + " for "
                         + callback + " with the policy");
@@ -182,7 +183,7 @@ final class LoginWarnings {
         add(
                 other,
                 "keeps its sessions in the cookie " + login.oidc.session().cookie() + " as policy \"" + login.policy
-                        + "\" does for another client, so each login ends the other's: say `session: { cookie: "
+                        + "\" does for another client, so each login ends the other's session: set `session: { cookie: "
                         + other.policy + "-session }`");
     }
 

@@ -49,12 +49,12 @@ public final class NamedFiles {
         if (there != null && Files.isRegularFile(there)) {
             return there + " is a file, not a folder";
         }
-        return other(folder, failure, "written") + " (expected a place that this process may write)";
+        return other(folder, failure, "written") + " (expected a path that this process can write to)";
     }
 
     private static String other(Path path, IOException failure, String done) {
         if (failure instanceof NoSuchFileException) {
-            return path + " is not there";
+            return path + " does not exist";
         }
         if (failure instanceof AccessDeniedException) {
             return path + " cannot be " + done + " by user " + user() + ": permission denied";

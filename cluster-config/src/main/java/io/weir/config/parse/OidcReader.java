@@ -52,7 +52,7 @@ final class OidcReader {
         Credential.Oidc oidc = new Credential.Oidc(
                 issuer,
                 keys,
-                fields.required("client-id", Terms::fieldText, "who the gateway is there", ""),
+                fields.required("client-id", Terms::fieldText, "the gateway's client id at the provider", ""),
                 fields.required("client-secret", Terms::secretRef, Terms.SECRET, NOTHING),
                 scopes(fields),
                 parameters(fields),
@@ -68,7 +68,7 @@ final class OidcReader {
         fields.end();
         differ(fields, oidc);
         if (!oidc.groups().isEmpty() && oidc.mapping().groups().isEmpty()) {
-            fields.mistake("keep-groups", "no claim has the groups", "groups-claim as well");
+            fields.mistake("keep-groups", "no claim is configured for groups", "groups-claim as well");
         }
         return Optional.of(oidc);
     }
@@ -92,7 +92,7 @@ final class OidcReader {
         Map<String, String> parameters = new LinkedHashMap<>();
         fields.pairs("parameters", "parameters of the login, e.g. { prompt: consent }", (name, value, place) -> {
             if (OWN_PARAMETERS.contains(name)) {
-                fields.mistake("parameters", "\"" + name + "\" is said by the gateway itself", "others");
+                fields.mistake("parameters", "\"" + name + "\" is set by the gateway itself", "others");
             }
             parameters.put(name, value);
         });

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 
 /** Origins as browsers send them (RFC 6454 §6.2), and patterns with one label left open. */
 final class Origins {
-    static final String ORIGIN = "an origin as browsers send it: https://app.example.com, without path or default port;"
-            + " or with one label open: https://*.example.com";
+    static final String ORIGIN =
+            "an origin as browsers send it: https://app.example.com, without path or default port; or with "
+                    + "one wildcard label: https://*.example.com";
 
     private static final Pattern FORM =
             Pattern.compile("([a-z][a-z0-9+.-]{0,30})://(\\[[0-9a-f:.]+]|[^:/]+)(:\\d{1,5})?");

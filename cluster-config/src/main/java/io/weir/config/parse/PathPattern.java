@@ -84,7 +84,8 @@ record PathPattern(String text, String literal, Set<String> parameters) {
             return parameterName(name).isPresent() ? "" : "has a bad parameter name \"" + name + "\"";
         }
         if (segment.indexOf('{') >= 0 || segment.indexOf('}') >= 0 || segment.indexOf('*') >= 0) {
-            return "has '{', '}' or '*' within the segment \"" + segment + "\"; they only stand for a whole one";
+            return "has '{', '}' or '*' within the segment \"" + segment
+                    + "\"; parameters and wildcards must be whole segments";
         }
         return isSpelledWell(segment)
                 ? ""

@@ -21,7 +21,7 @@ final class PolicyReader {
                 .end();
         if (PolicyKind.all().stream().filter(kind -> fields.has(kind.word())).count() != 1) {
             String kinds = PolicyKind.all().stream().map(PolicyKind::word).collect(Collectors.joining(", "));
-            fields.mistakes().add(fields.place(), "a policy is exactly one rule", "one of " + kinds);
+            fields.mistakes().add(fields.place(), "a policy must have exactly one kind", "one of " + kinds);
         }
         return read.stream().flatMap(Optional::stream).findFirst().orElse(null);
     }

@@ -12,7 +12,7 @@ final class ProtocolsReader {
     /** Those of a listener without TLS. */
     static List<String> plain(Fields listener) {
         if (listener.has("tls") && listener.has("protocols")) {
-            listener.mistake("protocols", "is for listeners in plain text", "the protocols within tls");
+            listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
         }
         return read(listener, Listener.PROTOCOLS, Listener.USUAL_PROTOCOLS);
     }

@@ -18,7 +18,8 @@ final class ProxyProtocolReader {
         boolean accepts = listener.value(FIELD, text -> Optional.of(text).filter(ACCEPT::equals), ACCEPT)
                 .isPresent();
         if (accepts && (!listener.has("trusted") || listener.isEmptyList("trusted"))) {
-            listener.mistake(FIELD, "needs trusted: whose headers are believed", "trusted, e.g. [10.0.0.0/8]");
+            listener.mistake(
+                    FIELD, "needs trusted: the addresses that may send a PROXY header", "trusted, e.g. [10.0.0.0/8]");
         }
         return accepts;
     }
@@ -31,7 +32,9 @@ final class ProxyProtocolReader {
                 .isPresent();
         if (version.isPresent() && asks) {
             upstream.mistake(
-                    FIELD, "does not go with probes that ask, as they send no header", "active: { tcp: true }");
+                    FIELD,
+                    "cannot be combined with HTTP or gRPC probes, which send no PROXY header",
+                    "active: { tcp: true }");
         }
         return version;
     }

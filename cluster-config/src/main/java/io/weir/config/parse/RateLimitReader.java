@@ -41,7 +41,7 @@ final class RateLimitReader {
             Fields plan = Fields.of(fields.reading(), item, at, PLAN);
             String name = plan.required("name", Terms::name, "a plan of consumers", "");
             if (plans.put(name, quota(plan)) != null) {
-                plan.mistake("name", "is there twice", "each plan once");
+                plan.mistake("name", "appears twice", "each plan once");
             }
             plan.end();
             return name;

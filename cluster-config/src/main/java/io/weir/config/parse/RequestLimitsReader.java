@@ -28,10 +28,10 @@ final class RequestLimitsReader {
                 fields.value("require-content-type", Terms::truth, Terms.TRUTH).orElse(!types.isEmpty()));
         fields.end();
         if (fields.isEmptyList("content-types")) {
-            fields.mistake("content-types", "is empty", "at least one media type, or no field");
+            fields.mistake("content-types", "is empty", "at least one media type, or omit the field");
         } else if (fields.isEmpty() || limits.isNothing() && fields.has("require-content-type")) {
             String expected = "body, uri, content-types or require-content-type: true";
-            fields.mistakes().add(fields.place(), "limits nothing", expected);
+            fields.mistakes().add(fields.place(), "sets no limit", expected);
         }
         return limits;
     }

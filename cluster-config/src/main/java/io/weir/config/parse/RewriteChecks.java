@@ -45,7 +45,7 @@ final class RewriteChecks {
         if (target && policies.stream().anyMatch(PolicyKind::callsGrpc)) {
             mistakes.add(
                     place,
-                    owner + " changes which method of gRPC is called",
+                    owner + " changes which gRPC method is called",
                     "a route without grpc-web and transcode, or only headers");
         }
         variables(rewrite);
@@ -58,7 +58,7 @@ final class RewriteChecks {
     }
 
     private void known(String owner, Variable variable) {
-        String asks = owner + " asks for {" + variable + "}, but ";
+        String asks = owner + " uses {" + variable + "}, but ";
         Variable.Kind kind = variable.kind();
         if (kind == Variable.Kind.PATH && !parameters.contains(variable.name())) {
             String message = asks + "the path has no {" + variable.name() + "}"
@@ -66,13 +66,14 @@ final class RewriteChecks {
             mistakes.add(place, message, "a route whose path has that parameter");
         } else if (kind == Variable.Kind.PATH_REST && !openPath) {
             String expected = ofApi ? "the rewrite of the version itself" : "a route whose path ends with /**";
-            mistakes.add(place, asks + "nothing is left of its path", expected);
+            mistakes.add(place, asks + "its path has no remainder", expected);
         } else if (kind == Variable.Kind.JWT && !hasClaims()) {
-            mistakes.add(place, asks + "no token is asked for here", "an authenticate policy with a jwt credential");
+            mistakes.add(
+                    place, asks + "no policy here requires a token", "an authenticate policy with a jwt credential");
         } else if (kind.isOfConsumer() && find(Policy.Authenticate.class).isEmpty()) {
-            mistakes.add(place, asks + "nothing here identifies a consumer", "an authenticate policy as well");
+            mistakes.add(place, asks + "no policy here identifies a consumer", "an authenticate policy as well");
         } else if ((kind == Variable.Kind.API_NAME || kind == Variable.Kind.API_VERSION) && !ofApi) {
-            mistakes.add(place, asks + "a route is no version of an api", "a version of an api that has the policy");
+            mistakes.add(place, asks + "a route is not an API version", "a version of an api that has the policy");
         }
     }
 

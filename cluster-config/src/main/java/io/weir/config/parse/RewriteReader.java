@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 public final class RewriteReader {
     private static final String PATH = "a path such as /users/{path.id}";
     public static final String WHEN = "a mapping such as { status: 404 }";
-    private static final String STATUS = "a status of an answer, 200 to 599, but for 206 and 304";
+    private static final String STATUS = "a response status from 200 to 599, except 206 and 304";
     private static final String STATUSES = "a status such as 404, or 4xx";
-    private static final String METHOD = Terms.METHOD + ", but for HEAD, CONNECT and TRACE";
+    private static final String METHOD = Terms.METHOD + ", except HEAD, CONNECT and TRACE";
     private static final Set<String> NO_METHODS = Set.of("HEAD", "CONNECT", "TRACE");
     private static final Pattern CLASS = Pattern.compile("[2-5]xx");
 
@@ -71,7 +71,7 @@ public final class RewriteReader {
             return "has '{', '}' or '*', which must be percent-encoded";
         }
         boolean goesOnWell = path.parts().stream().allMatch(RewriteReader::goesOnWell);
-        return goesOnWell ? PathPattern.reason(text) : "has a default for {path.**} that is no path";
+        return goesOnWell ? PathPattern.reason(text) : "has a default for {path.**} that is not a path";
     }
 
     /** What stands for more than a segment is not encoded when it is filled in. */
@@ -113,7 +113,7 @@ public final class RewriteReader {
     public static List<Statuses> when(Fields fields) {
         List<Statuses> statuses = fields.oneOrMore("status", STATUSES, RewriteReader::statuses);
         if (!fields.has("status") || fields.isEmptyList("status")) {
-            fields.mistakes().add(fields.place(), "is no condition", WHEN);
+            fields.mistakes().add(fields.place(), "is not a condition", WHEN);
         }
         fields.end();
         return statuses;

@@ -16,7 +16,7 @@ import java.util.function.Function;
 /** Reads one of {@code routes}. */
 final class RouteReader {
     private static final String EVERYTHING = "/**";
-    private static final String FIELD_MATCH = "{ name: X, value: y }, or a name that only has to be there";
+    private static final String FIELD_MATCH = "{ name: X, value: y }, or a name that only has to be present";
 
     private RouteReader() {}
 
@@ -33,7 +33,8 @@ final class RouteReader {
         Optional<PathPattern> path = PathPattern.of(match.path());
         Optional<Rewrite> rewrite = ActionReader.rewrite(fields, path);
         if (rewrite.isPresent() && !(action instanceof Action.Forward)) {
-            fields.mistake("path-rewrite", "has no meaning where nothing is forwarded", "path-rewrite only with to");
+            fields.mistake(
+                    "path-rewrite", "has no effect on a route that does not forward", "path-rewrite only with to");
         }
         Route route = new Route(
                 name,
@@ -116,7 +117,7 @@ final class RouteReader {
             words.stream()
                     .filter(word -> !seen.add(word))
                     .distinct()
-                    .forEach(word -> fields.mistake(field, "\"" + word + "\" is there twice", "each once"));
+                    .forEach(word -> fields.mistake(field, "\"" + word + "\" appears twice", "each once"));
         }
         return fields.reading().names().once(List.copyOf(once));
     }
@@ -149,7 +150,7 @@ final class RouteReader {
         Set<String> seen = new HashSet<>();
         for (Match.FieldMatch match : matches) {
             if (!match.name().isEmpty() && !seen.add(match.name().toLowerCase(Locale.ROOT))) {
-                fields.mistake(field, "\"" + match.name() + "\" is there twice", "each name once");
+                fields.mistake(field, "\"" + match.name() + "\" appears twice", "each name once");
             }
         }
         return matches;

@@ -143,7 +143,7 @@ final class RouteTies {
 
     private void report(Claim claim, Claim other) {
         if (reported.add(claim.name)) {
-            String where = claim.name + " takes the same requests as " + other.name + " in line "
+            String where = claim.name + " matches the same requests as " + other.name + " in line "
                     + other.place.at().line();
             mistakes.add(claim.place, where, "routes that differ in host, path, method, header, query or listener");
         }

@@ -88,10 +88,10 @@ final class SecurityHeadersReader {
         }
         List<String> frames = fields.oneOrMore("frames", FRAMES, SecurityHeadersReader::frame);
         if (frames.size() > 1 && (frames.contains(OFF) || frames.contains("deny"))) {
-            fields.mistake("frames", "has others beside off or deny", FRAMES);
+            fields.mistake("frames", "combines off or deny with other values", FRAMES);
         }
         if (said && !frames.equals(List.of(OFF))) {
-            String message = "is said in content-security-policy (frame-ancestors) as well";
+            String message = "is also set in content-security-policy (frame-ancestors)";
             fields.mistake("frames", message, "one of the two");
         }
         if (frames.isEmpty() && fields.tree("frames") instanceof Tree.Sequence) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Reads and writes {@code signature} of a policy. */
 final class SignatureReader {
     private static final String COMPONENT =
-            "@method, @target-uri, @authority, @scheme, @request-target, @path, @query or a field's name in lower case";
+            "@method, @target-uri, @authority, @scheme, @request-target, @path, @query or a header name in lower case";
     private static final String ALGORITHM = "one of "
             + String.join(
                     ", ",
@@ -57,7 +57,7 @@ final class SignatureReader {
             Fields fields, String field, String expected, Function<String, Optional<T>> parse, List<T> usual) {
         List<T> words = fields.words(field, expected, parse);
         if (fields.has(field) && words.isEmpty()) {
-            fields.mistake(field, "names none", expected);
+            fields.mistake(field, "is empty", expected);
         }
         return fields.has(field) ? words : usual;
     }

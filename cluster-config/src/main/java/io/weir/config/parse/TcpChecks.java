@@ -52,7 +52,7 @@ final class TcpChecks {
         }
         for (Named one : named) {
             if (listeners.contains(one.listener)) {
-                String message = "listener \"" + one.listener + "\" has tcp and takes no requests";
+                String message = "listener \"" + one.listener + "\" has tcp and serves no HTTP requests";
                 mistakes.add(one.place, message, "a listener without tcp");
             }
         }
@@ -61,15 +61,15 @@ final class TcpChecks {
     private void check(Use use, Upstream upstream) {
         String owner = "upstream \"" + upstream.name() + "\"";
         if (upstream.sticky().isPresent()) {
-            mistakes.add(use.place, owner + " is sticky, which needs requests", "balance: { hash: address }");
+            mistakes.add(use.place, owner + " is sticky, which requires HTTP", "balance: { hash: address }");
         }
         if (upstream.protocol() != UpstreamProtocol.HTTP_1_1) {
-            String message = owner + " has protocol: " + upstream.protocol().word() + ", and tcp speaks none";
+            String message = owner + " has protocol: " + upstream.protocol().word() + ", which does not apply to tcp";
             mistakes.add(use.place, message, "an upstream without protocol");
         }
         Balance balance = upstream.balance();
         if (balance.key().filter(key -> key.kind() != RequestKey.Kind.ADDRESS).isPresent()) {
-            String message = owner + " goes by " + balance.key().get() + ", which needs requests";
+            String message = owner + " is keyed by " + balance.key().get() + ", which requires HTTP";
             mistakes.add(use.place, message, "balance: { hash: address }");
         }
     }

@@ -78,11 +78,15 @@ final class TemplateEditsReader {
         fields.pairs("rename", "a mapping of old names to new ones", (name, value, place) -> {
             if (isGood(How.RENAME, name, place) && isNew(name, seen, place)) {
                 if (name(value).isEmpty()) {
-                    mistakes().add(place, "is renamed to what is no name", names());
+                    mistakes().add(place, "is renamed to an invalid name", names());
                 } else if (head == EditedHead.REQUEST && plain(name).equals("cookie")) {
-                    mistakes().add(place, "has cookies that are the gateway's own; it cannot be renamed", "");
+                    mistakes().add(place, "contains the gateway's own cookies; it cannot be renamed", "");
                 } else if (plain(name).equals(plain(value)) || targets.contains(plain(value))) {
-                    mistakes().add(place, "is renamed to a name that is taken", "each new name once, and another");
+                    mistakes()
+                            .add(
+                                    place,
+                                    "is renamed to a name that is taken",
+                                    "unique new names that differ from the old ones");
                 } else if (mayEdit(How.RENAME, value, place)) {
                     targets.add(plain(value));
                     renamed.put(name, value);
@@ -115,7 +119,7 @@ final class TemplateEditsReader {
 
     private boolean isNew(String name, Map<String, String> seen, Place place) {
         if (seen.putIfAbsent(plain(name), name) != null) {
-            mistakes().add(place, "is there twice (field names ignore case)", "each field once");
+            mistakes().add(place, "appears twice (header names ignore case)", "each header once");
             return false;
         }
         return true;
@@ -126,7 +130,7 @@ final class TemplateEditsReader {
         boolean good = head == null
                 || Terms.fieldValue(filled(template, UnaryOperator.identity())).isPresent();
         if (!good) {
-            mistakes().add(place, "has a value that a field cannot carry", Terms.VALUE);
+            mistakes().add(place, "has an invalid header value", Terms.VALUE);
         }
         return good;
     }

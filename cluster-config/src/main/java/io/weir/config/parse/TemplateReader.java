@@ -48,7 +48,7 @@ public final class TemplateReader {
             } else if (c == '{') {
                 at = variable(at);
             } else if (c == '}') {
-                mistake("has a } that closes nothing", "}} for one that is meant");
+                mistake("has an unmatched }", "}} for a literal brace");
             } else {
                 plain.append(c);
                 at++;
@@ -69,7 +69,7 @@ public final class TemplateReader {
         int close = text.indexOf('}', open);
         int inner = text.indexOf('{', open + 1);
         if (close < 0 || inner >= 0 && inner < close) {
-            mistake("has a { that is not closed", "{{ for one that is meant");
+            mistake("has a { that is not closed", "{{ for a literal brace");
             return text.length();
         }
         String within = text.substring(open + 1, close);
@@ -77,11 +77,11 @@ public final class TemplateReader {
         String word = bar < 0 ? within : within.substring(0, bar);
         Optional<Variable> variable = Variable.of(word).filter(this::isNamedWell);
         if (variable.isEmpty()) {
-            mistake("has no meaning for {" + word + "}" + suggestion(word), expected());
+            mistake("has an unknown variable {" + word + "}" + suggestion(word), expected());
         } else if (isOfCookies(variable.get())) {
-            mistake("asks for {" + word + "}, in which are cookies that are the gateway's own", "another field");
+            mistake("uses {" + word + "}, which contains the gateway's own cookies", "another header");
         } else if (variable.get().kind().isOfAnswer() && !ofAnswer) {
-            mistake("asks for {" + word + "} before there is an answer", "variables of the request");
+            mistake("uses {" + word + "} before there is a response", "variables of the request");
         } else {
             endText();
             Optional<String> otherwise = bar < 0 ? Optional.empty() : Optional.of(within.substring(bar + 1));

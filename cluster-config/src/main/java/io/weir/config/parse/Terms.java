@@ -21,7 +21,7 @@ public final class Terms {
     public static final String ADDRESS = "host:port, e.g. 10.0.0.11:9001 or [::1]:9001";
     public static final String HOST = "a host such as api.example.com or *.example.com, without a port";
     public static final String METHOD = "a request method in capitals, e.g. GET";
-    public static final String FIELD = "a header field name, e.g. X-Api-Key";
+    public static final String FIELD = "a header name, e.g. X-Api-Key";
     public static final String VALUE = "printable ASCII text";
     public static final String NETWORK = "an address or network, e.g. 10.0.0.0/8 or ::1";
     public static final String DATE = "a date, e.g. 2027-01-31";

@@ -78,7 +78,7 @@ final class UpstreamReader {
         List<Endpoint> endpoints = fields.items("endpoints", Terms.ADDRESS, (item, path) -> {
             Endpoint endpoint = endpoint(reading, item, path);
             if (!endpoint.address().host().isEmpty() && !seen.add(endpoint.id())) {
-                reading.mistakes().add(new Place(item.at(), path), "endpoint " + endpoint.id() + " is there twice", "");
+                reading.mistakes().add(new Place(item.at(), path), "endpoint " + endpoint.id() + " appears twice", "");
             }
             return endpoint;
         });
@@ -143,7 +143,7 @@ final class UpstreamReader {
             fields.mistakes().add(fields.place(), "needs one of cookie and key", "exactly one");
         }
         if (fields.has("cookie") && fields.has("idle")) {
-            fields.mistake("idle", "has no meaning for a cookie, which is stateless", "idle only with key");
+            fields.mistake("idle", "has no effect for a cookie, which is stateless", "idle only with key");
         }
         return cookie.<Sticky>map(Sticky.Cookie::new).or(() -> learned.map(key -> new Sticky.Learned(key, idle)));
     }
@@ -220,14 +220,15 @@ final class UpstreamReader {
         /** What only shows when the whole upstream is known. */
         static void check(Fields fields, Upstream upstream) {
             if (upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls().isEmpty()) {
-                fields.mistake("protocol", "is auto, which TLS agrees upon, but there is no tls", "h2 or http/1.1");
+                fields.mistake(
+                        "protocol", "is auto, which is negotiated with TLS, but tls is not set", "h2 or http/1.1");
             }
             boolean grpc = upstream.health()
                     .active()
                     .filter(active -> active.probe() instanceof Health.Probe.Grpc)
                     .isPresent();
             if (grpc && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
-                fields.mistake("health", "probes with gRPC, which takes HTTP/2", "protocol: h2 as well");
+                fields.mistake("health", "probes with gRPC, which requires HTTP/2", "protocol: h2 as well");
             }
         }
     }

@@ -26,7 +26,7 @@ final class UpstreamTlsReader {
                         .orElse(normal.profile()));
         fields.end();
         if (!tls.verify() && fields.has("trust")) {
-            fields.mistake("trust", "has no meaning without verification", "no trust, or verify: true");
+            fields.mistake("trust", "has no effect without verification", "no trust, or verify: true");
         }
         return tls;
     }

@@ -13,7 +13,7 @@ import java.util.Set;
 public final class Warnings {
     private static final int MAX = 20;
     private static final String DENIED =
-            " has no authorize policy; with `defaults: { authorize: deny }` it answers 403 to everybody";
+            " has no authorize policy; with `defaults: { authorize: deny }` it returns 403 for every request";
 
     private Warnings() {}
 

@@ -163,7 +163,7 @@ final class YamlTree {
             Tree name = value(event, path, depth + 1);
             nodes = before;
             if (!(name instanceof Tree.Scalar key)) {
-                mistakes.add(new Place(keyAt, path), "a key must be a word", "a field's name");
+                mistakes.add(new Place(keyAt, path), "a key must be a scalar", "a field's name");
                 value(events.next(), path, depth + 1);
                 continue;
             }
@@ -179,7 +179,7 @@ final class YamlTree {
             if (first != null) {
                 mistakes.add(
                         new Place(keyAt, field),
-                        "is there twice; the first one is in line "
+                        "appears twice; the first one is in line "
                                 + first.keyAt().line(),
                         "each field once");
             }

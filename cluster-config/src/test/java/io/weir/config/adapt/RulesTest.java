@@ -38,7 +38,7 @@ final class RulesTest {
             { rename: { from: /l/7/a, to: /l/7/b } }             | {"l":[{"a":1}]}          | {"l":[{"a":1}]}               | which is not there
             { move: { from: /a, to: /x/y/b } }                   | {"a":1}                  | {"x":{"y":{"b":1}}}           | objects on the way are made
             { move: { from: /a, to: /x/b } }                     | {"a":1,"x":null}         | {"x":{"b":1}}                 | null makes room
-            { move: { from: /a, to: /x/b } }                     | {"a":1,"x":"text"}       | !what /x/b leads through is no object | but a text is somebody's
+            { move: { from: /a, to: /x/b } }                     | {"a":1,"x":"text"}       | !a parent of /x/b is not an object | but a text is somebody's
             { move: { from: /x/a, to: /a } }                     | {"x":{"a":[1]}}          | {"x":{},"a":[1]}              | out of an object
             { move: { from: "", to: /data } }                    | [1]                      | {"data":[1]}                  | into an envelope
             { move: { from: /data, to: "" } }                    | {"data":{"a":1},"n":2}   | {"a":1}                       | out of one
@@ -46,8 +46,8 @@ final class RulesTest {
             { move: { from: "/ids/*/id", to: "/ids/*" } }        | {"ids":[{"id":1},{"id":2}]} | {"ids":[1,2]}              | and back
             { move: { from: /a, to: /b, as: text } }             | {"a":1.50}               | {"b":"1.50"}                  | a number as a text
             { move: { from: /a, to: /b, as: number } }           | {"a":"12"}               | {"b":12}                      | a text as a number
-            { move: { from: /a, to: /b, as: number } }           | {"a":"x"}                | !/a is no number              | which it is not
-            { move: { from: /a, to: /b, as: number } }           | {"a":"1e999999999"}      | !/a is no number              | nor one that anybody could count with
+            { move: { from: /a, to: /b, as: number } }           | {"a":"x"}                | !/a is not a number              | which it is not
+            { move: { from: /a, to: /b, as: number } }           | {"a":"1e999999999"}      | !/a is not a number              | nor one that anybody could count with
             { copy: { from: /a, to: /b } }                       | {"a":{"x":1}}            | {"a":{"x":1},"b":{"x":1}}     | a copy
             { copy: { from: /c, to: "/l/*/c" } }                 | {"c":1,"l":[{},{}]}      | {"c":1,"l":[{"c":1},{"c":1}]} | to each
             { default: { at: /a, value: EUR } }                  | {}                       | {"a":"EUR"}                   | where there is none
@@ -106,15 +106,15 @@ final class RulesTest {
             { move: { from: "query:p", to: /page } }               |       | q=1         | -         | | of something         | /a?q=1
             { move: { from: /page, to: "query:p" } }               |       |             | {"page":"a&b=c"} | | encoded       | /a?p=a%26b%3Dc {}
             { move: { from: /page, to: "query:p" } }               |       |             | {"page":[1,2]}   | | a list is several | /a?p=1&p=2 {}
-            { move: { from: /page, to: "query:p" } }               |       |             | {"page":{"a":1}} | | an object is none | !what is to be query:p is not a single value
+            { move: { from: /page, to: "query:p" } }               |       |             | {"page":{"a":1}} | | an object is none | !the value for query:p is not a single value
             { move: { from: /t, to: "header:X-T" } }               |       |             | {"t":"a"} | | into a field         | /a x-t:a {}
-            { move: { from: /t, to: "header:X-T" } }               |       |             | {"t":"a\\r\\nX: y"} | | nothing else gets into a head | !what is to be header:X-T is no value of a field
+            { move: { from: /t, to: "header:X-T" } }               |       |             | {"t":"a\\r\\nX: y"} | | nothing else gets into a head | !the value for header:X-T is not a valid header value
             { move: { from: "header:X-T", to: /t } }               | x-t:b |             | {}        | | and out of one       | /a x-t: {"t":"b"}
             { drop: "header:X-T" }                                 | x-t:b |             | -         | | gone                 | /a x-t:
             { default: { at: "query:v", value: 2 } }               |       |             | -         | | where there is none  | /a?v=2
             { set: { at: "header:X-V", value: 2 } }                | x-v:1 |             | -         | | whatever there is    | /a x-v:2
             { map: { at: "query:s", values: { a: b } } }           |       | s=a&s=c     | -         | | each of several      | /a?s=b&s=c
-            { convert: { at: "query:s", to: number } }             |       | s=x         | -         | | what is none         | !query:s is no number
+            { convert: { at: "query:s", to: number } }             |       | s=x         | -         | | what is none         | !query:s is not a number
             { compute: { at: "header:X-K", value: "{query:a}/{header:X-B}" } } | x-b:2 | a=1   | -         | | of parameters        | /a?a=1 x-k:1/2
             """)
     void parameters(String rule, String fields, String query, String body, String none, String because, String becomes)

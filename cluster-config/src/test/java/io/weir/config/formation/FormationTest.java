@@ -166,7 +166,7 @@ class FormationTest {
         hosts=http://admin                                      | has "http       | no name
         oidc.issuer=https://id.a oidc.audience=w oidc.admins=ops | ''             | an issuer
         oidc.issuer=id oidc.jwks=https://id/k oidc.audience=w oidc.admins=ops | '' | one whose name is no place
-        oidc.issuer=id oidc.audience=w oidc.admins=ops          | issuer: does not lead to its keys | nor do its keys have one
+        oidc.issuer=id oidc.audience=w oidc.admins=ops          | issuer: cannot be used for key discovery | nor do its keys have one
         oidc.issuer=https://id.a oidc.admins=ops                | audience: is missing | any token of the issuer would do
         oidc.issuer=https://id.a oidc.audience=w                | viewers: is missing | nobody would have a role
         oidc.audience=w oidc.admins=ops                         | issuer: is missing | whose?

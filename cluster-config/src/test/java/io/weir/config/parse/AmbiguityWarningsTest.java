@@ -25,7 +25,7 @@ class AmbiguityWarningsTest {
         assertThat(warnings(tokens("", KEY)))
                 .singleElement()
                 .asString()
-                .contains("policy \"in\": a token whose sub is \"acme\" is taken for that consumer")
+                .contains("policy \"in\": a token whose sub is \"acme\" is treated as that consumer")
                 .contains("by-name: false");
         assertThat(warnings(tokens(", consumer: { by-name: false }", KEY))).isEmpty();
         assertThat(warnings(tokens("", "groups: [gold]")))

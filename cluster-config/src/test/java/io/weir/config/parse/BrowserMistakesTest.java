@@ -25,12 +25,12 @@ class BrowserMistakesTest {
         cors: { origins: ["https://*.com"] }                           | cors.origins[0]    | *.com
         cors: { origins: ["https://a.*.example.com"] }                 | cors.origins[0]    | a.*.example.com
         cors: { origins: ["https://*"] }                               | cors.origins[0]    | https://*
-        cors: { origins: ["*", "https://a.example.com"] }              | cors.origins       | others beside *
-        cors: { origins: "*", credentials: true }                      | cors.credentials   | from every origin
+        cors: { origins: ["*", "https://a.example.com"] }              | cors.origins       | combines * with other values
+        cors: { origins: "*", credentials: true }                      | cors.credentials   | for every origin
         cors: { origins: ["null"], credentials: true }                 | cors.credentials   | origin null
-        cors: { origins: ["https://a.org"], credentials: true, expose: "*" } | cors.expose  | take for a name
+        cors: { origins: ["https://a.org"], credentials: true, expose: "*" } | cors.expose  | not a wildcard
         cors: { origins: ["https://a.org"], methods: [get] }           | cors.methods[0]    | "get"
-        cors: { origins: ["https://a.org"], methods: [GET, "*"] }      | cors.methods       | others beside *
+        cors: { origins: ["https://a.org"], methods: [GET, "*"] }      | cors.methods       | combines * with other values
         cors: { origins: ["https://a.org"], headers: ["a b"] }         | cors.headers[0]    | "a b"
         cors: { origins: ["https://a.org"], headers: [] }              | cors.headers       | is empty
         cors: { origins: ["https://a.org"], max-age: 2d }              | cors.max-age       | "2d"
@@ -48,13 +48,13 @@ class BrowserMistakesTest {
         security-headers: { content-security-policy: "" }              | security-headers.content-security-policy | at most
         security-headers: { content-security-policy: "a\\r\\nB: c" }   | security-headers.content-security-policy | printable
         security-headers: { frames: sameorigin }                       | security-headers.frames | same-origin
-        security-headers: { frames: [deny, same-origin] }              | security-headers.frames | beside off or deny
+        security-headers: { frames: [deny, same-origin] }              | security-headers.frames | combines off or deny
         security-headers: { frames: [] }                               | security-headers.frames | is empty
-        security-headers: { frames: deny, content-security-policy: "x; Frame-Ancestors 'self'" } | security-headers.frames | as well
+        security-headers: { frames: deny, content-security-policy: "x; Frame-Ancestors 'self'" } | security-headers.frames | is also set
         security-headers: { remove: [Connection] }                     | security-headers.remove[0] | "Connection"
         security-headers: { frame: deny }                              | security-headers.frame | did you mean frames
-        request-limits: {}                                             | request-limits     | limits nothing
-        request-limits: { require-content-type: false }                | request-limits     | limits nothing
+        request-limits: {}                                             | request-limits     | sets no limit
+        request-limits: { require-content-type: false }                | request-limits     | sets no limit
         request-limits: { body: 0 }                                    | request-limits.body | from 1B
         request-limits: { body: 10 }                                   | request-limits.body | "10"
         request-limits: { uri: 2MiB }                                  | request-limits.uri | "2MiB"

@@ -44,7 +44,7 @@ class CheckTest {
                 """);
 
         assertThat(run(file)).isZero();
-        String why = " has no authorize policy; with `defaults: { authorize: deny }` it answers 403 to everybody";
+        String why = " has no authorize policy; with `defaults: { authorize: deny }` it returns 403 for every request";
         assertThat(text().lines().skip(1))
                 .containsExactly(file + ": warning: api a, version v1" + why, file + ": warning: route c" + why);
     }
@@ -70,7 +70,7 @@ class CheckTest {
                 """);
         assertThat(run(file)).isEqualTo(1);
         Path examples = folder.resolve("examples.yaml");
-        assertThat(text()).isEqualTo(examples + " is not there\n");
+        assertThat(text()).isEqualTo(examples + " does not exist\n");
 
         printed.reset();
         Files.writeString(examples, "- { request: { x: 1 }, becomes: { y: 1 } }\n");
@@ -81,8 +81,8 @@ class CheckTest {
                 examples, "- { request: { x: 1 }, becomes: { y: 1 } }\n- { request: { x: 1 }, becomes: { y: 2 } }\n");
         assertThat(run(file)).isEqualTo(1);
         assertThat(text())
-                .startsWith(
-                        examples + ":2:33: [1].becomes: the example is not what it becomes: at /y expected 2, got 1");
+                .startsWith(examples
+                        + ":2:33: [1].becomes: the example does not match the result: at /y expected 2, got 1");
     }
 
     @Test
@@ -110,7 +110,7 @@ class CheckTest {
         assertThat(run(folder.resolve("none.yaml"))).isEqualTo(2);
         Path binary = Files.write(folder.resolve("binary"), new byte[] {(byte) 0xff, (byte) 0xfe});
         assertThat(run(binary)).isEqualTo(2);
-        assertThat(text()).contains("none.yaml is not there").contains("is not UTF-8 text");
+        assertThat(text()).contains("none.yaml does not exist").contains("is not UTF-8 text");
     }
 
     private int run(Path file) {

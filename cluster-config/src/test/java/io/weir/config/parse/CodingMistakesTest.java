@@ -45,7 +45,7 @@ class CodingMistakesTest {
             compress: { level: { br: 9 } }                  | policies[0].compress.level.br    | 8
             compress: { level: { gzip: 0 } }                | policies[0].compress.level.gzip  | 1
             compress: { level: { deflate: 1 } }             | policies[0].compress.level.deflate | known field
-            compress: { encodings: [br], level: { gzip: 1 } } | policies[0].compress.level.gzip | none of encodings
+            compress: { encodings: [br], level: { gzip: 1 } } | policies[0].compress.level.gzip | not listed in encodings
             compress: { size: 1 }                           | policies[0].compress.size        | known field
             compress: {}                                    | routes[0].policies               | both of the kind compress
             decompress: { encodings: [lzma] }               | policies[0].decompress.encodings[0] | gzip

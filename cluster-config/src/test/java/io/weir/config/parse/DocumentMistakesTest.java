@@ -76,12 +76,12 @@ class DocumentMistakesTest {
         listeners: [{name: a, address: "0.0.0.0:80"}, {name: b, address: "127.0.0.1:80"}]         | listeners[1].address       | clashes with listener "a"
         listeners: [{name: a, address: "127.0.0.1:80", trusted: [10.0.0.0/33]}]                   | listeners[0].trusted[0]    | 10.0.0.0/33
         listeners: [{name: a, address: "h:80", limits: {new-connections-per-address: 50}}]        | listeners[0].limits.new-connections-per-address | "50"
-        listeners: [{name: a, address: "h:80", limits: {new-connections-burst: 5}}]               | listeners[0].limits.new-connections-burst | no meaning without
+        listeners: [{name: a, address: "h:80", limits: {new-connections-burst: 5}}]               | listeners[0].limits.new-connections-burst | no effect without
         listeners: [{name: a, address: "h:80", limits: {connections-per-address: -1}}]            | listeners[0].limits.connections-per-address | "-1"
         listeners: [{name: a, address: "127.0.0.1:80", limits: {head: 32}}]                       | listeners[0].limits.head   | "32"
         upstreams: [{name: a, endpoints: []}]                                                     | upstreams[0].endpoints     | is empty
         upstreams: [{name: a}]                                                                    | upstreams[0].endpoints     | is missing
-        upstreams: [{name: a, endpoints: ["h:1", "h:1"]}]                                         | upstreams[0].endpoints[1]  | there twice
+        upstreams: [{name: a, endpoints: ["h:1", "h:1"]}]                                         | upstreams[0].endpoints[1]  | appears twice
         upstreams: [{name: a, endpoints: [{address: "h:1", weight: 1001}]}]                       | upstreams[0].endpoints[0].weight | "1001"
         upstreams: [{name: a, endpoints: ["h:1"], sticky: {cookie: a, learned: address}}]         | upstreams[0].sticky        | needs one of
         upstreams: [{name: a, endpoints: ["h:1"], balance: {hash: route}}]                        | upstreams[0].balance.hash  | "route"
@@ -91,10 +91,10 @@ class DocumentMistakesTest {
         upstreams: [{name: a, endpoints: ["h:1"], health: {active: {path: /, status: 399-200}}}]  | upstreams[0].health.active.status | 399-200
         upstreams: [{name: a, endpoints: ["h:1"], health: {active: {path: /, grpc: {}}}}]         | upstreams[0].health.active | needs one of path, grpc and tcp
         upstreams: [{name: a, endpoints: ["h:1"], protocol: h2, health: {active: {grpc: {service: "a b"}}}}] | upstreams[0].health.active.grpc.service | "a b"
-        upstreams: [{name: a, endpoints: ["h:1"], protocol: h2, health: {active: {grpc: {}, status: 200}}}] | upstreams[0].health.active.status | no meaning for a gRPC probe
-        upstreams: [{name: a, endpoints: ["h:1"], health: {active: {grpc: {}}}}]                  | upstreams[0].health        | takes HTTP/2
+        upstreams: [{name: a, endpoints: ["h:1"], protocol: h2, health: {active: {grpc: {}, status: 200}}}] | upstreams[0].health.active.status | no effect for a gRPC probe
+        upstreams: [{name: a, endpoints: ["h:1"], health: {active: {grpc: {}}}}]                  | upstreams[0].health        | requires HTTP/2
         upstreams: [{name: a, endpoints: ["h:1"], protocol: h3}]                                  | upstreams[0].protocol      | "h3"
-        upstreams: [{name: a, endpoints: ["h:1"], protocol: auto}]                                | upstreams[0].protocol      | there is no tls
+        upstreams: [{name: a, endpoints: ["h:1"], protocol: auto}]                                | upstreams[0].protocol      | tls is not set
         upstreams: [{name: a, endpoints: ["h:1"], tls: true}]                                     | upstreams[0].tls           | "true"
         upstreams: [{name: a, endpoints: ["h:1"], tls: {trust: ca.pem}}]                          | upstreams[0].tls.trust     | "ca.pem"
         upstreams: [{name: a, endpoints: ["h:1"], tls: {server-name: "*.b"}}]                     | upstreams[0].tls.server-name | "*.b"
@@ -103,14 +103,14 @@ class DocumentMistakesTest {
         upstreams: [{name: a, endpoints: ["h:1"], tls: {certificate: x}}]                         | upstreams[0].tls.certificate | no certificate "x"
         upstreams: [{name: a, endpoints: ["h:1"], tls: {profile: old}}]                           | upstreams[0].tls.profile   | "old"
         upstreams: [{name: a, endpoints: ["h:1"], retry: {on: [sometimes]}}]                      | upstreams[0].retry.on[0]   | "sometimes"
-        policies: [{name: a}]                                                                     | policies[0]                | exactly one rule
+        policies: [{name: a}]                                                                     | policies[0]                | exactly one kind
         policies: [{name: a, authenticate: {any-of: [{jwt: {}}]}}]                                | policies[0].authenticate.any-of[0].jwt.issuer | is missing
         policies: [{name: a, authenticate: {any-of: []}}] | policies[0].authenticate.any-of | is empty
         policies: [{name: a, authenticate: {any-of: [{}]}}] | policies[0].authenticate.any-of[0] | not exactly one credential
         policies: [{name: a, authenticate: {any-of: [{anonymous: {}}, {basic: {}}]}}] | policies[0].authenticate | anonymous
         policies: [{name: a, authenticate: {all-of: [{anonymous: {}}]}}] | policies[0].authenticate | anonymous
         policies: [{name: a, authenticate: {any-of: [{mtls: {by: name}}]}}] | policies[0].authenticate.any-of[0].mtls.by | "name"
-        policies: [{name: a, authenticate: {any-of: [{basic: {}}], forward: {X-U: "{user}"}}}] | policies[0].authenticate.forward.X-U | no template
+        policies: [{name: a, authenticate: {any-of: [{basic: {}}], forward: {X-U: "{user}"}}}] | policies[0].authenticate.forward.X-U | not a template
         policies: [{name: a, authenticate: {any-of: [{basic: {}}], forward: {Host: x}}}] | policies[0].authenticate.forward.Host | cannot be forwarded
         policies: [{name: a, authenticate: {any-of: [{basic: {}}], guessing: on}}] | policies[0].authenticate.guessing | is "on"
         policies: [{name: a, authenticate: {any-of: [{basic: {}}], guessing: {failures: 0}}}] | policies[0].authenticate.guessing.failures | "0"
@@ -120,19 +120,19 @@ class DocumentMistakesTest {
         consumers: [{name: a, basic: {password: secret}}] | consumers[0].basic.password | is something else, which is not shown
         consumers: [{name: a, certificates: [x]}, {name: b, certificates: [x]}] | consumers[1].certificates | the same certificate
         policies: [{name: a, headers: {request: {set: {Content-Length: 1}}}}]                     | policies[0].headers.request.set.Content-Length | cannot be edited
-        policies: [{name: a, headers: {request: {set: {X: "a\\r\\nb: c"}}}}]                      | policies[0].headers.request.set.X | cannot carry
+        policies: [{name: a, headers: {request: {set: {X: "a\\r\\nb: c"}}}}]                      | policies[0].headers.request.set.X | invalid header value
         policies: [{name: a, rate-limit: {key: address, rate: 0/s}}]                              | policies[0].rate-limit.rate | "0/s"
         policies: [{name: a, rate-limit: {key: "claim:", rate: 1/s}}]                             | policies[0].rate-limit.key | "claim:"
         policies: [{name: a, rate-limit: {key: address, rate: 1/s, plans: [{name: g}]}}]          | policies[0].rate-limit.plans[0].rate | is missing
-        policies: [{name: a, rate-limit: {key: address, rate: 1/s, plans: [{name: g, rate: 1/s}, {name: g, rate: 2/s}]}}] | policies[0].rate-limit.plans[1].name | is there twice
+        policies: [{name: a, rate-limit: {key: address, rate: 1/s, plans: [{name: g, rate: 1/s}, {name: g, rate: 2/s}]}}] | policies[0].rate-limit.plans[1].name | appears twice
         policies: [{name: a, rate-limit: {key: address, rate: 1/s, plans: {g: 1/s}}}]             | policies[0].rate-limit.plans | is a mapping
         policies: [{name: a, rate-limit: {key: address, rate: 1/s, burst: 0}}]                    | policies[0].rate-limit.burst | "0"
         policies: [{name: a, hsts: {max-age: soon}}]                                              | policies[0].hsts.max-age   | "soon"
-        policies: [{name: a, hsts: {max-age: 30d, preload: true}}]                                | policies[0].hsts.preload   | browsers would not take it
+        policies: [{name: a, hsts: {max-age: 30d, preload: true}}]                                | policies[0].hsts.preload   | requirements for preloading are not met
         policies: [{name: a, https-redirect: {status: 303}}]                                      | policies[0].https-redirect.status | "303"
         policies: [{name: a, https-redirect: {port: 0}}]                                          | policies[0].https-redirect.port | "0"
-        routes: [{name: a, match: {path: /a}}]                                                    | routes[0]                  | nothing about what to do
-        routes: [{name: a, match: {path: /a}, respond: {}, redirect: {location: /}}]              | routes[0]                  | several things
+        routes: [{name: a, match: {path: /a}}]                                                    | routes[0]                  | has no action
+        routes: [{name: a, match: {path: /a}, respond: {}, redirect: {location: /}}]              | routes[0]                  | more than one action
         routes: [{name: a, match: {path: /a/../b}, respond: {}}]                                  | routes[0].match.path       | dot segment
         routes: [{name: a, match: {path: "/**/b"}, respond: {}}]                                  | routes[0].match.path       | before its end
         routes: [{name: a, match: {path: "/{x}/{x}"}, respond: {}}]                               | routes[0].match.path       | parameter twice
@@ -144,7 +144,7 @@ class DocumentMistakesTest {
         routes: [{name: a, match: {path: /a}, respond: {status: 204, body: x}}]                   | routes[0].respond.body     | has no body
         routes: [{name: a, match: {path: /a}, redirect: {status: 200, location: /}}]              | routes[0].redirect.status  | "200"
         routes: [{name: a, match: {path: /a}, to: []}]                                            | routes[0].to               | weight above 0
-        routes: [{name: a, match: {path: /a/{x}}, respond: {}}, {name: b, match: {path: "/a/{y}"}, respond: {}}] | routes[1]   | takes the same requests as route "a"
+        routes: [{name: a, match: {path: /a/{x}}, respond: {}}, {name: b, match: {path: "/a/{y}"}, respond: {}}] | routes[1]   | matches the same requests as route "a"
         consumers: [{name: a, api-keys: [{sha256: abc}]}]                                         | consumers[0].api-keys[0].sha256 | is something else, which is not shown
         consumers: [{name: a, api-keys: [{key: secret}]}]                                         | consumers[0].api-keys[0].key | not a known field
         plugins: []                                                                               | plugins                    | not supported yet
@@ -154,7 +154,7 @@ class DocumentMistakesTest {
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x], default: y}}]     | listeners[0].tls.default   | "y", which is not among
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x], protocols: [h2c]}}] | listeners[0].tls.protocols[0] | "h2c"
         listeners: [{name: a, address: "127.0.0.1:80", protocols: [h2]}] | listeners[0].protocols[0] | "h2"
-        listeners: [{name: a, address: "127.0.0.1:80", protocols: [http/1.1], tls: {certificates: [x]}}] | listeners[0].protocols | is for listeners in plain text
+        listeners: [{name: a, address: "127.0.0.1:80", protocols: [http/1.1], tls: {certificates: [x]}}] | listeners[0].protocols | applies only to listeners without TLS
         listeners: [{name: a, address: "127.0.0.1:80", limits: {streams: 0}}] | listeners[0].limits.streams | 0
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x], profile: old}}]   | listeners[0].tls.profile   | "old"
         listeners: [{name: a, address: "127.0.0.1:80", tls: {certificates: [x], client: {trust: a}}}] | listeners[0].tls.client.trust | "a"
@@ -308,7 +308,7 @@ class DocumentMistakesTest {
                         .mistakes())
                 .extracting(Mistake::toString)
                 .containsExactly(
-                        "t.yaml:3:1: routes: is there twice; the first one is in line 2 (expected each field once)");
+                        "t.yaml:3:1: routes: appears twice; the first one is in line 2 (expected each field once)");
         assertThat(DocumentReader.read("{\"weir\": 1,\n \"routes\": [],\n \"routes\": []}", "t.json")
                         .mistakes())
                 .extracting(Mistake::line)

@@ -45,8 +45,8 @@ class LoginWarningsTest {
         assertThat(warnings(oidc("a", "one", ""), "to: b, policies: [a], name: r, match: { path: '/account/**' }"))
                 .singleElement()
                 .asString()
-                .startsWith("w.yaml:4:13: warning: policy \"a\", oidc: the callback /.weir/oidc/callback is taken by no"
-                        + " route")
+                .startsWith(
+                        "w.yaml:4:13: warning: policy \"a\", oidc: the callback /.weir/oidc/callback is matched by no route")
                 .contains("`callback: /account/oidc/callback`");
         assertThat(warnings(
                         oidc("a", "one", ""),
@@ -54,7 +54,7 @@ class LoginWarningsTest {
                         "to: b, name: s, match: { path: '/**' }"))
                 .singleElement()
                 .asString()
-                .contains("on h.example is taken by route \"s\", which does not have the policy");
+                .contains("on h.example is matched by route \"s\", which does not have the policy");
     }
 
     @Test

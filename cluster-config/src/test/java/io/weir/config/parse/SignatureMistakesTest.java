@@ -16,13 +16,13 @@ class SignatureMistakesTest {
                     """
         # credential                                        | where                   | message contains
         signature: []                                       | signature               | is a list
-        signature: { components: [] }                       | signature.components    | names none
+        signature: { components: [] }                       | signature.components    | is empty
         signature: { components: ["@status"] }              | signature.components[0] | "@status"
         signature: { components: ["@query-param"] }         | signature.components[0] | "@query-param"
         signature: { components: [Content-Type] }           | signature.components[0] | "Content-Type"
         signature: { algorithms: [none] }                   | signature.algorithms[0] | "none"
         signature: { algorithms: [hmac-sha512] }            | signature.algorithms[0] | "hmac-sha512"
-        signature: { algorithms: [] }                       | signature.algorithms    | names none
+        signature: { algorithms: [] }                       | signature.algorithms    | is empty
         signature: { max-age: 0 }                           | signature.max-age       | "0"
         signature: { max-age: 25h }                         | signature.max-age       | "25h"
         signature: { leeway: 6m }                           | signature.leeway        | "6m"
@@ -56,8 +56,8 @@ class SignatureMistakesTest {
         { id: a, algorithm: rsa, public-key: "file:a" }                                     | [0].algorithm  | "rsa"
         { id: a, algorithm: ed25519 }                                                       | [0].public-key | is missing
         { id: a, algorithm: hmac-sha256 }                                                   | [0].secret     | is missing
-        { id: a, algorithm: ed25519, secret: "env:A" }                                      | [0].secret     | is not for ed25519
-        { id: a, algorithm: hmac-sha256, public-key: "file:a" }                             | [0].public-key | is not for hmac-sha256
+        { id: a, algorithm: ed25519, secret: "env:A" }                                      | [0].secret     | does not apply to ed25519
+        { id: a, algorithm: hmac-sha256, public-key: "file:a" }                             | [0].public-key | does not apply to hmac-sha256
         { id: a, algorithm: hmac-sha256, secret: hunter2 }                                  | [0].secret     | is something else, which is not shown
         { id: a, algorithm: hmac-sha256, secret: "env:A", expires: 2001-01-01, not-before: 2002-01-01 } | [0].expires | not after
         { id: a, algorithm: ed25519, public-key: "file:a", scopes: ["a b"] }                | [0].scopes[0]  | "a b"

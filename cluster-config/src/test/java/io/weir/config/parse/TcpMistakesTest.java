@@ -36,18 +36,18 @@ class TcpMistakesTest {
         tcp: { sni: [db] }                                              | tcp.sni            | a mapping
         tcp: { sni: { "a.org": bd } }                                   | tcp.sni.a.org      | there is no upstream "bd"
         tcp: { sni: { "a.org:443": db } }                               | tcp.sni.a.org:443  | without a port
-        tcp: { sni: { "[::1]": db } }                                   | tcp.sni.[::1]      | no name that TLS asks for
-        tcp: { sni: { "*": db } }                                       | tcp.sni.*          | no name that TLS asks for
-        tcp: { sni: { "a.org": db, "A.ORG": db } }                      | tcp.sni.A.ORG      | is there twice
+        tcp: { sni: { "[::1]": db } }                                   | tcp.sni.[::1]      | not a valid TLS server name
+        tcp: { sni: { "*": db } }                                       | tcp.sni.*          | not a valid TLS server name
+        tcp: { sni: { "a.org": db, "A.ORG": db } }                      | tcp.sni.A.ORG      | appears twice
         tcp: { to: db, port: 1 }                                        | tcp.port           | is not a known field
-        tcp: { to: db }, limits: { head: 1KiB }                         | limits.head        | has no meaning
-        tcp: { to: db }, limits: { fields: 1 }                          | limits.fields      | has no meaning
-        tcp: { to: db }, limits: { body: 1KiB }                         | limits.body        | has no meaning
-        tcp: { to: db }, timeouts: { idle: 1s }                         | timeouts.idle      | has no meaning
-        tcp: { to: db }, timeouts: { body: 1s }                         | timeouts.body      | has no meaning
-        tcp: { to: db }, trusted: [10.0.0.0/8]                          | trusted            | has no meaning
-        tcp: { to: db }, protocols: [h2c]                               | protocols          | has no meaning
-        tcp: { to: db }, tls: { certificates: [own], protocols: [http/1.1] } | tls.protocols | has no meaning
+        tcp: { to: db }, limits: { head: 1KiB }                         | limits.head        | has no effect
+        tcp: { to: db }, limits: { fields: 1 }                          | limits.fields      | has no effect
+        tcp: { to: db }, limits: { body: 1KiB }                         | limits.body        | has no effect
+        tcp: { to: db }, timeouts: { idle: 1s }                         | timeouts.idle      | has no effect
+        tcp: { to: db }, timeouts: { body: 1s }                         | timeouts.body      | has no effect
+        tcp: { to: db }, trusted: [10.0.0.0/8]                          | trusted            | has no effect
+        tcp: { to: db }, protocols: [h2c]                               | protocols          | has no effect
+        tcp: { to: db }, tls: { certificates: [own], protocols: [http/1.1] } | tls.protocols | has no effect
         tcp: { to: db }, tls: { certificates: [own], client: { trust: "file:t", mode: optional, forward: true } } | tls.client | forward
         tcp: { to: db }, proxy-protocol: accept                         | proxy-protocol     | needs trusted
         tcp: { to: db }, proxy-protocol: accept, trusted: []            | proxy-protocol     | needs trusted
@@ -71,11 +71,11 @@ class TcpMistakesTest {
         # upstream                                                   | where                       | message contains
         sticky: { cookie: c }                                        | listeners[0].tcp            | is sticky
         sticky: { learned: address }                                 | listeners[0].tcp            | is sticky
-        balance: { hash: "header:X" }                                | listeners[0].tcp            | goes by header:X
-        balance: { hash: consumer }                                  | listeners[0].tcp            | goes by consumer
+        balance: { hash: "header:X" }                                | listeners[0].tcp            | is keyed by header:X
+        balance: { hash: consumer }                                  | listeners[0].tcp            | is keyed by consumer
         protocol: h2                                                 | listeners[0].tcp            | protocol: h2
         proxy-protocol: accept                                       | upstreams[0].proxy-protocol | v1 or v2
-        proxy-protocol: v2, health: { active: { path: / } }          | upstreams[0].proxy-protocol | probes that ask
+        proxy-protocol: v2, health: { active: { path: / } }          | upstreams[0].proxy-protocol | HTTP or gRPC probes
         """)
     void eachMistakeOfItsUpstreamIsFoundWhereItIs(String upstream, String where, String message) {
         assertThat(DocumentReader.read(document("tcp: { to: db }", ", " + upstream), "t.yaml")
@@ -109,7 +109,7 @@ class TcpMistakesTest {
         String text = document("tcp: { to: db }", "")
                 + "routes: [{ name: r, match: { path: /, listeners: [raw] }, to: db }]\n";
         assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
-                .contains("listener \"raw\" has tcp and takes no requests"));
+                .contains("listener \"raw\" has tcp and serves no HTTP requests"));
     }
 
     @Test

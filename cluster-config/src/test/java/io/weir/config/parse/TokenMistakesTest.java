@@ -16,17 +16,17 @@ class TokenMistakesTest {
             textBlock =
                     """
         # credential                                                              | where                 | message contains
-        jwt: { issuer: id }                                                       | jwt.issuer            | does not lead to its keys
-        jwt: { issuer: "http://id.example.com" }                                  | jwt.issuer            | does not lead to its keys
+        jwt: { issuer: id }                                                       | jwt.issuer            | cannot be used for key discovery
+        jwt: { issuer: "http://id.example.com" }                                  | jwt.issuer            | cannot be used for key discovery
         jwt: { issuer: id, jwks: "http://id.example.com/jwks" }                   | jwt.jwks              | http://id.example.com
         jwt: { issuer: id, jwks: "https://u:p@id.example.com/jwks" }              | jwt.jwks              | is
-        jwt: { issuer: id, jwks: "https://id/jwks", secret: "env:S" }             | jwt                   | in two ways
+        jwt: { issuer: id, jwks: "https://id/jwks", secret: "env:S" }             | jwt                   | more than one key source
         jwt: { issuer: id, secret: hunter2 }                                      | jwt.secret            | is
         jwt: { issuer: id, secret: "env:S", algorithms: [RS256] }                 | jwt.algorithms[0]     | "RS256"
         jwt: { issuer: id, jwks: "file:k", algorithms: [HS256] }                  | jwt.algorithms[0]     | "HS256"
         jwt: { issuer: id, jwks: "file:k", algorithms: [none] }                   | jwt.algorithms[0]     | "none"
-        jwt: { issuer: id, jwks: "file:k", algorithms: [] }                       | jwt.algorithms        | names none
-        jwt: { issuer: id, jwks: "file:k", trust: "file:ca" }                     | jwt.trust             | no meaning
+        jwt: { issuer: id, jwks: "file:k", algorithms: [] }                       | jwt.algorithms        | is empty
+        jwt: { issuer: id, jwks: "file:k", trust: "file:ca" }                     | jwt.trust             | no effect
         jwt: { issuer: id, jwks: "file:k", leeway: 10m }                          | jwt.leeway            | "10m"
         jwt: { issuer: id, jwks: "file:k", max-age: 0 }                           | jwt.max-age           | "0"
         jwt: { issuer: id, jwks: "file:k", from: {} }                             | jwt.from              | exactly one
@@ -47,8 +47,8 @@ class TokenMistakesTest {
         oidc: { issuer: id, client-id: a, client-secret: "env:S" }                | oidc.issuer           | "id"
         oidc: { issuer: "https://id", client-id: a }                              | oidc.client-secret    | is missing
         oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", callback: /logout } | oidc.logout | the callback as well
-        oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", keep-groups: [a] } | oidc.keep-groups | no claim has the groups
-        oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", parameters: { state: a } } | oidc.parameters | "state" is said by the gateway itself
+        oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", keep-groups: [a] } | oidc.keep-groups | no claim is configured for groups
+        oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", parameters: { state: a } } | oidc.parameters | "state" is set by the gateway itself
         oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", login: /logout } | oidc.login | the logout as well
         oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", callback: "/a/../b" } | oidc.callback | /a/../b
         oidc: { issuer: "https://id", client-id: a, client-secret: "env:S", logout: "/a b" } | oidc.logout | "/a b"

@@ -40,48 +40,55 @@ final class AdminApi {
         TokenResource tokens = new TokenResource(system, ports.tokens(), ports.cluster());
         CertificateResource certificates = new CertificateResource(system, ports.certificates(), ports.config());
         resources
-                .addOpen(HealthResource.LIVE, "whether the process works", call -> health.live())
+                .addOpen(HealthResource.LIVE, "liveness check", call -> health.live())
                 .addOpen(
                         HealthResource.READY,
-                        "whether the node takes traffic, and what it waits for",
+                        "readiness check, with the conditions not yet met",
                         call -> health.ready())
-                .addOpen("/v1/openapi.json", "this description", new OpenApiResource()::get)
+                .addOpen("/v1/openapi.json", "this OpenAPI description", new OpenApiResource()::get)
                 .add("GET", "/metrics", VIEWER, "this node's metrics in Prometheus' text format", node::metrics)
-                .add("GET", "/v1/cluster", VIEWER, "the members, and whether they agree", cluster::get)
-                .add("DELETE", CUT_OFF, OPERATOR, "says that a node that was cut off has ended", cluster::forget)
-                .add("GET", "/v1/nodes/self", VIEWER, "the node that is asked", node::self)
-                .add("GET", "/v1/config", VIEWER, "the live document", config::get)
-                .addReading("PUT", "/v1/config", ADMIN, "replaces the document on all nodes or on none", config::put)
+                .add("GET", "/v1/cluster", VIEWER, "the cluster members and their state", cluster::get)
+                .add("DELETE", CUT_OFF, OPERATOR, "confirms that a cut-off node has stopped", cluster::forget)
+                .add("GET", "/v1/nodes/self", VIEWER, "this node", node::self)
+                .add("GET", "/v1/config", VIEWER, "the live configuration", config::get)
+                .addReading(
+                        "PUT", "/v1/config", ADMIN, "replaces the configuration on all nodes or on none", config::put)
                 .add("GET", "/v1/config/schema", VIEWER, "the JSON Schema of configurations", config::schema)
-                .add("GET", "/v1/config/revisions", VIEWER, "earlier documents that the node has", config::revisions)
+                .add("GET", "/v1/config/revisions", VIEWER, "earlier revisions stored on this node", config::revisions)
                 .add("GET", "/v1/config/revisions/{id}", VIEWER, "one of them", config::revision)
-                .add("GET", "/v1/routes", VIEWER, "routes and versions of apis", new RouteResource(ports.config())::get)
+                .add("GET", "/v1/routes", VIEWER, "routes and API versions", new RouteResource(ports.config())::get)
                 .add(
                         "GET",
                         "/v1/apis/{api}/versions",
                         VIEWER,
-                        "who calls which version, on all nodes",
+                        "usage of each version by caller, on all nodes",
                         new VersionResource(ports.config(), ports.traffic())::get)
-                .add("GET", "/v1/upstreams", VIEWER, "endpoints with their verdicts", upstreams::get)
-                .add("POST", DRAIN, OPERATOR, "no new clients there", upstreams::drain)
-                .add("POST", UNDRAIN, OPERATOR, "takes draining back", upstreams::undrain)
+                .add("GET", "/v1/upstreams", VIEWER, "endpoints with their health status", upstreams::get)
+                .add("POST", DRAIN, OPERATOR, "drains an endpoint", upstreams::drain)
+                .add("POST", UNDRAIN, OPERATOR, "stops draining an endpoint", upstreams::undrain)
                 .add("GET", "/v1/limits", VIEWER, "one bucket of a limit", keyed::limit)
                 .add("GET", "/v1/sessions", VIEWER, "learned sessions of an upstream", keyed::sessions)
-                .add("GET", "/v1/revocations", VIEWER, "what is revoked", revocations::list)
-                .addReading("POST", "/v1/revocations", OPERATOR, "revokes on all nodes", revocations::revoke)
-                .add("DELETE", "/v1/revocations/{id}", OPERATOR, "takes a revocation back", revocations::restore)
-                .add("GET", "/v1/cache", VIEWER, "the caches of the node that is asked", cache::get)
-                .add("GET", "/v1/cache/lookup", VIEWER, "what the node has stored for a URL", cache::lookup)
-                .add("DELETE", "/v1/cache", OPERATOR, "drops stored answers on all nodes", cache::purge)
-                .add("GET", "/v1/tokens", ADMIN, "who may use the admin API", tokens::list)
-                .addReading("POST", "/v1/tokens", ADMIN, "makes a token; its secret is told once", tokens::create)
-                .add("DELETE", "/v1/tokens/{id}", ADMIN, "ends a token on all nodes", tokens::revoke)
-                .add("GET", "/v1/audit", VIEWER, "what was done and tried", new AuditResource(ports.audit())::get)
-                .add("GET", "/v1/certificates", VIEWER, "what listeners show, without keys", certificates::list)
+                .add("GET", "/v1/revocations", VIEWER, "lists revocations", revocations::list)
+                .addReading(
+                        "POST", "/v1/revocations", OPERATOR, "revokes a credential on all nodes", revocations::revoke)
+                .add("DELETE", "/v1/revocations/{id}", OPERATOR, "removes a revocation", revocations::restore)
+                .add("GET", "/v1/cache", VIEWER, "cache statistics of this node", cache::get)
+                .add("GET", "/v1/cache/lookup", VIEWER, "this node's cache entries for a URL", cache::lookup)
+                .add("DELETE", "/v1/cache", OPERATOR, "purges cached responses on all nodes", cache::purge)
+                .add("GET", "/v1/tokens", ADMIN, "lists admin tokens", tokens::list)
+                .addReading(
+                        "POST",
+                        "/v1/tokens",
+                        ADMIN,
+                        "creates a token; its secret is returned only once",
+                        tokens::create)
+                .add("DELETE", "/v1/tokens/{id}", ADMIN, "revokes a token on all nodes", tokens::revoke)
+                .add("GET", "/v1/audit", VIEWER, "the audit log", new AuditResource(ports.audit())::get)
+                .add("GET", "/v1/certificates", VIEWER, "lists certificates, without their keys", certificates::list)
                 .add("GET", CERTIFICATE, VIEWER, "one of them", certificates::get)
-                .addReading("PUT", CERTIFICATE, ADMIN, "keeps an uploaded one on all nodes", certificates::put)
-                .add("DELETE", CERTIFICATE, ADMIN, "forgets an uploaded one", certificates::delete)
-                .add("POST", CERTIFICATE + "/order", ADMIN, "orders one anew by ACME", certificates::order);
+                .addReading("PUT", CERTIFICATE, ADMIN, "uploads a certificate to all nodes", certificates::put)
+                .add("DELETE", CERTIFICATE, ADMIN, "deletes an uploaded certificate", certificates::delete)
+                .add("POST", CERTIFICATE + "/order", ADMIN, "renews a certificate with ACME", certificates::order);
         Guesses guesses = new Guesses(ports.limiters(), system.executionContext());
         callers = new Callers(ports.tokens(), ports.issuer(), guesses, listening);
         OwnHosts hosts = new OwnHosts(

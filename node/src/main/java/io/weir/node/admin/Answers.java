@@ -51,7 +51,7 @@ final class Answers {
         try {
             return MAPPER.writeValueAsString(body);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("records of values are always JSON", e);
+            throw new IllegalStateException("a record cannot be serialized as JSON", e);
         }
     }
 }

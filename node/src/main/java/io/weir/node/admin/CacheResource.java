@@ -24,7 +24,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** {@code /v1/cache}: what is stored on this node, and what is to be dropped on all. */
 final class CacheResource {
     private static final String EXPECTED = "one of url, prefix, tag and all=true";
-    private static final String ADDRESS = "http(s)://HOST/PATH, the host as clients name it";
+    private static final String ADDRESS = "http(s)://HOST/PATH, with the host that clients use";
     private static final int MAX = 5_000;
     private static final int MAX_LENGTH = 1024;
 
@@ -94,15 +94,15 @@ final class CacheResource {
             asked.add(new Purge(Purge.Kind.ALL, ""));
         }
         if (asked.size() != 1) {
-            throw Refusal.badRequest("query", "It says " + asked.size() + " things to purge.", EXPECTED);
+            throw Refusal.badRequest("query", "The request has " + asked.size() + " purge selectors.", EXPECTED);
         }
         return asked.get(0);
     }
 
     private static Optional<String> address(Call call, String name) {
         return call.query(name).map(text -> StoredAddress.of(text)
-                .orElseThrow(
-                        () -> Refusal.badRequest(name, "It is no such address of at most 1024 characters.", ADDRESS)));
+                .orElseThrow(() ->
+                        Refusal.badRequest(name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
     }
 
     private static String tag(String tag) {
@@ -110,7 +110,7 @@ final class CacheResource {
                 && tag.length() <= MAX_LENGTH
                 && tag.chars().allMatch(c -> c > ' ' && c < 127 && c != ',');
         if (!good) {
-            throw Refusal.badRequest("tag", "It is none.", "visible ASCII without commas");
+            throw Refusal.badRequest("tag", "The tag is invalid.", "visible ASCII without commas");
         }
         return tag;
     }

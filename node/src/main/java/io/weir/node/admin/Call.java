@@ -46,7 +46,7 @@ record Call(HttpRequest request, Map<String, String> path, Caller caller, Attemp
     boolean flag(String name) {
         String value = query(name).orElse("false");
         if (!value.equals("true") && !value.equals("false")) {
-            throw Refusal.badRequest(name, "\"" + value + "\" is neither.", "true or false");
+            throw Refusal.badRequest(name, "\"" + value + "\" is not a boolean.", "true or false");
         }
         return value.equals("true");
     }
@@ -65,7 +65,7 @@ record Call(HttpRequest request, Map<String, String> path, Caller caller, Attemp
         } catch (NumberFormatException e) {
             // Said below.
         }
-        throw Refusal.badRequest(name, "\"" + value.get() + "\" is none.", expected);
+        throw Refusal.badRequest(name, "\"" + value.get() + "\" is not a valid value.", expected);
     }
 
     Optional<String> header(String name) {

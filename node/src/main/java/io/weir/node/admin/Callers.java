@@ -145,7 +145,7 @@ final class Callers {
                     403,
                     "certificate-needed",
                     "A client certificate is required",
-                    "The connection shows none (weir.admin.tls.required).");
+                    "The client sent no certificate (weir.admin.tls.required).");
         }
 
         static Refusal noRole(String name) {
@@ -153,7 +153,7 @@ final class Callers {
                     403,
                     "role-needed",
                     "Access denied",
-                    "The token of " + name + " is good, but gives no role (weir.admin.oidc).");
+                    "The token of " + name + " is valid, but grants no role (weir.admin.oidc).");
         }
 
         static Refusal issuerUnavailable() {
@@ -161,7 +161,7 @@ final class Callers {
                     503,
                     "authentication-unavailable",
                     "The token cannot be verified now",
-                    "The keys of weir.admin.oidc.issuer are not there.");
+                    "The keys of weir.admin.oidc.issuer are not available.");
             return new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", "2"));
         }
 
@@ -171,7 +171,7 @@ final class Callers {
                     401,
                     "unauthorized",
                     "A token is required",
-                    bearer ? "The token is none that is valid here." : "The request carries no bearer token.");
+                    bearer ? "The token is not valid." : "The request carries no bearer token.");
             return new Refusal(
                     ProblemReport.of(problem).at("Authorization", "Bearer and a token"),
                     Answers.header("WWW-Authenticate", challenge));
@@ -183,7 +183,7 @@ final class Callers {
                     429,
                     "too-many-guesses",
                     "Too many failed authentication attempts",
-                    "Nothing is taken from it for " + seconds + " s.");
+                    "Requests from this address are rejected for " + seconds + " s.");
             return new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", Long.toString(seconds)));
         }
     }

@@ -94,13 +94,13 @@ final class CertificateResource {
                     "Certificate " + name + ": " + refused.reason() + ".");
         }
         if (outcome instanceof Outcome.InUse used) {
-            throw Refusal.of(409, "certificate-in-use", "The live document does not allow it", used.reason() + ".");
+            throw Refusal.of(409, "certificate-in-use", "Conflict with the live configuration", used.reason() + ".");
         }
         if (outcome instanceof Outcome.NoSecret none) {
-            throw Refusal.of(409, "no-cluster-secret", "Nothing secret can be kept", none.what());
+            throw Refusal.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
         }
         if (outcome instanceof Outcome.Unavailable unavailable) {
-            throw Refusal.of(503, "not-stored", "The cluster did not keep it", unavailable.reason());
+            throw Refusal.of(503, "not-stored", "The cluster did not store the change", unavailable.reason());
         }
         throw unknown(name);
     }
@@ -135,7 +135,7 @@ final class CertificateResource {
                                     415,
                                     "unsupported-media-type",
                                     "Not a valid certificate",
-                                    "\"" + type + "\" is not read here."))
+                                    "The media type \"" + type + "\" is not supported."))
                             .at("Content-Type", PEM + " or application/json"));
             };
         }
@@ -152,7 +152,7 @@ final class CertificateResource {
             try {
                 return Base64.getDecoder().decode(base64);
             } catch (IllegalArgumentException e) {
-                throw Refusal.badRequest("ocsp", "It is no base64.", "a DER response in base64");
+                throw Refusal.badRequest("ocsp", "The value is not valid base64.", "a DER response in base64");
             }
         }
 
@@ -170,7 +170,7 @@ final class CertificateResource {
         static String name(Call call) {
             return Quantities.name(call.segment("name"))
                     .orElseThrow(() -> Refusal.badRequest(
-                            "name", "It is no name.", "a name of letters, digits, '.', '_' or '-', at most 100"));
+                            "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));
         }
 
         static Certificate of(Status status, List<String> listeners, Instant now) {
@@ -213,7 +213,7 @@ final class CertificateResource {
             try {
                 return leaf == null ? "" : Sha256.hex(leaf.getEncoded());
             } catch (CertificateEncodingException e) {
-                throw new IllegalStateException("a certificate that was read can be written", e);
+                throw new IllegalStateException("a parsed certificate cannot be encoded", e);
             }
         }
     }

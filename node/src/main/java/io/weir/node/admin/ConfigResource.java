@@ -276,8 +276,8 @@ final class ConfigResource {
             if (!tag.matches()) {
                 throw Refusal.badRequest(
                         "If-Match",
-                        "It is not the ETag of a revision.",
-                        "the ETag that GET /v1/config answered, e.g. \"r12\"");
+                        "The value is not the ETag of a revision.",
+                        "the ETag that GET /v1/config returned, e.g. \"r12\"");
             }
             return OptionalLong.of(Long.parseLong(tag.group(1)));
         }

@@ -60,6 +60,6 @@ final class DocumentBody {
     }
 
     private static Refusal tooLarge(long most) {
-        return Refusal.of(413, "content-too-large", "The body is too large", "At most " + most + " bytes are read.");
+        return Refusal.of(413, "content-too-large", "The body is too large", "The limit is " + most + " bytes.");
     }
 }

@@ -34,7 +34,7 @@ enum DocumentForm {
                 return form;
             }
         }
-        throw refused(415, "unsupported-media-type", "The body is no form of a document", "Content-Type", type);
+        throw refused(415, "unsupported-media-type", "Unsupported media type", "Content-Type", type);
     }
 
     static DocumentForm of(String text) {
@@ -56,7 +56,7 @@ enum DocumentForm {
         double yaml = YAML.quality(accept);
         double json = JSON.quality(accept);
         if (yaml == 0 && json == 0) {
-            throw refused(406, "not-acceptable", "The document has no such form", "Accept", accept.value());
+            throw refused(406, "not-acceptable", "No acceptable media type", "Accept", accept.value());
         }
         return json == yaml ? usual : json > yaml ? JSON : YAML;
     }
@@ -89,7 +89,7 @@ enum DocumentForm {
     }
 
     private static Refusal refused(int status, String type, String title, String field, String said) {
-        return new Refusal(Refusal.of(status, type, title, "\"" + said + "\" is none that is known.")
+        return new Refusal(Refusal.of(status, type, title, "The media type \"" + said + "\" is not supported.")
                 .report()
                 .at(field, EXPECTED));
     }

@@ -48,12 +48,17 @@ final class HealthResource {
         return serve(
                 request,
                 new Problem(
-                        404, "not-found", "There is no such resource", "There are " + LIVE + " and " + READY + "."));
+                        404,
+                        "not-found",
+                        "There is no such resource",
+                        "The available paths are " + LIVE + " and " + READY + "."));
     }
 
     /** Serves the two paths while there is no admin API yet. */
     CompletionStage<HttpResponse> serveEarly(HttpRequest request) {
-        return serve(request, new Problem(503, "starting", "The node is starting", READY + " says what it waits for."));
+        return serve(
+                request,
+                new Problem(503, "starting", "The node is starting", READY + " lists what the node is waiting for."));
     }
 
     private CompletionStage<HttpResponse> serve(HttpRequest request, Problem otherwise) {
@@ -112,7 +117,7 @@ final class HealthResource {
             missing.add("listeners");
         }
         if (!opened.node().limitsPlaced().getAsBoolean()) {
-            missing.add("owners of the rate limits: a new cluster places them in its first seconds");
+            missing.add("owners of the rate limits: a new cluster assigns them in its first seconds");
         }
         return missing;
     }

@@ -43,10 +43,13 @@ final class JsonBody {
     static CompletionStage<JsonBody> read(Call call, ActorSystem<?> system, long most, String... fields) {
         String type = call.request().entity().getContentType().mediaType().toString();
         if (!type.equals("application/json")) {
-            throw new Refusal(
-                    Refusal.of(415, "unsupported-media-type", "Invalid JSON", "\"" + type + "\" is not read here.")
-                            .report()
-                            .at("Content-Type", "application/json"));
+            throw new Refusal(Refusal.of(
+                            415,
+                            "unsupported-media-type",
+                            "Invalid JSON",
+                            "The media type \"" + type + "\" is not supported.")
+                    .report()
+                    .at("Content-Type", "application/json"));
         }
         return DocumentBody.read(call.request(), system, most).thenApply(text -> parse(text, List.of(fields)));
     }
@@ -57,14 +60,14 @@ final class JsonBody {
         try {
             node = MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
-            throw Refusal.badRequest("body", "The body is no JSON.", expected);
+            throw Refusal.badRequest("body", "The body is not valid JSON.", expected);
         }
         if (!node.isObject()) {
-            throw Refusal.badRequest("body", "The body is no JSON object.", expected);
+            throw Refusal.badRequest("body", "The body is not a JSON object.", expected);
         }
         node.fieldNames().forEachRemaining(name -> {
             if (!fields.contains(name)) {
-                throw Refusal.badRequest("body", "It has a field that is not known.", expected);
+                throw Refusal.badRequest("body", "The body has an unknown field.", expected);
             }
         });
         return new JsonBody(node);
@@ -84,7 +87,9 @@ final class JsonBody {
         String text = value.isTextual() ? value.textValue() : "";
         if (text.isEmpty() || text.length() > most || text.chars().anyMatch(Character::isISOControl)) {
             throw Refusal.badRequest(
-                    field, "It is not a text of 1 to " + most + " characters without control characters.", expected);
+                    field,
+                    "The value is not a string of 1 to " + most + " characters without control characters.",
+                    expected);
         }
         return Optional.of(text);
     }
@@ -95,14 +100,14 @@ final class JsonBody {
         if (!value.isTextual()
                 || value.textValue().isEmpty()
                 || value.textValue().length() > most) {
-            throw Refusal.badRequest(field, "It is not a text of 1 to " + most + " characters.", expected);
+            throw Refusal.badRequest(field, "The value is not a string of 1 to " + most + " characters.", expected);
         }
         return value.textValue();
     }
 
     /** A time in the next ten years. */
     Optional<Instant> future(String field, Instant now) {
-        String expected = "a time to come within ten years, e.g. 2027-01-31T00:00:00Z";
+        String expected = "a future time within ten years, e.g. 2027-01-31T00:00:00Z";
         return optional(field, 64, expected).map(text -> {
             try {
                 Instant time = OffsetDateTime.parse(text).toInstant();
@@ -112,7 +117,7 @@ final class JsonBody {
             } catch (DateTimeParseException e) {
                 // Said below.
             }
-            throw Refusal.badRequest(field, "It is not such a time.", expected);
+            throw Refusal.badRequest(field, "The time is invalid or out of range.", expected);
         });
     }
 }

@@ -32,7 +32,7 @@ final class KeyedResource {
     CompletionStage<HttpResponse> limit(Call call) {
         call.allowQuery("policy", "key");
         String name = call.requiredQuery("policy", "the name of a rate-limit policy");
-        String key = call.requiredQuery("key", "a consumer, an address, … as the policy's key says");
+        String key = call.requiredQuery("key", "a consumer, an address, … depending on the policy's key");
         GatewayDocument document = ports.config().live().document();
         Policy.RateLimit policy = document.policies().stream()
                 .filter(Policy.RateLimit.class::isInstance)
@@ -43,7 +43,7 @@ final class KeyedResource {
                 .findFirst()
                 .orElseThrow(() -> Refusal.notFound(
                         "policy",
-                        "No policy \"" + name + "\" limits a rate.",
+                        "There is no rate-limit policy \"" + name + "\".",
                         "the name of a rate-limit policy, or NAME/PLAN"));
         byte[] bytes = LimitKey.bytes(policy.key(), key, document.consumers());
         return ports.limits().limit(policy, bytes, key).thenApply(view -> Answers.json(200, view));
@@ -75,7 +75,7 @@ final class KeyedResource {
                 case ADDRESS ->
                     address(text)
                             .orElseThrow(() -> Refusal.badRequest(
-                                    "key", "\"" + text + "\" is no address.", "an IPv4 or IPv6 address"));
+                                    "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
                 // Somebody who is not identified is counted by the address.
                 case CONSUMER ->
                     consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
@@ -84,7 +84,7 @@ final class KeyedResource {
                                     .orElseThrow(() -> Refusal.notFound(
                                             "key",
                                             "There is no consumer \"" + text + "\".",
-                                            "a consumer's name, or the address of somebody unidentified"));
+                                            "a consumer's name, or the address of an anonymous client"));
             };
         }
 

@@ -17,7 +17,7 @@ final class OpenApiResource {
     OpenApiResource() {
         try (InputStream file = OpenApiResource.class.getResourceAsStream(FILE)) {
             if (file == null) {
-                throw new IllegalStateException(FILE + " is not where the program is");
+                throw new IllegalStateException(FILE + " is missing from the class path");
             }
             description = new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

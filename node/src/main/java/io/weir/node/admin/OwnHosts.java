@@ -39,8 +39,8 @@ final class OwnHosts {
         Optional<Host> host = request.getHeader(Host.class);
         String name = host.map(said -> bare(said.host().address())).orElse("");
         if (!isOwn(name)) {
-            Problem problem = new Problem(
-                    421, "wrong-host", "The admin API is not called so", "The request's Host is none of its own.");
+            Problem problem =
+                    new Problem(421, "wrong-host", "Unknown host", "The Host header is not a name of the admin API.");
             throw new Refusal(
                     ProblemReport.of(problem).at("Host", "the address of the admin API, or one of weir.admin.hosts"));
         }
@@ -70,7 +70,10 @@ final class OwnHosts {
         Optional<String> origin = value(request, "Origin");
         if (foreignSite || origin.filter(said -> !isSame(said, host, port)).isPresent()) {
             Problem problem = new Problem(
-                    403, "cross-origin", "Another site asks for this change", "Browsers may only send it from here.");
+                    403,
+                    "cross-origin",
+                    "Cross-origin request rejected",
+                    "Browsers may send changes only from the origin of the admin API.");
             throw new Refusal(
                     ProblemReport.of(problem).at(foreignSite ? "Sec-Fetch-Site" : "Origin", "the same origin"));
         }

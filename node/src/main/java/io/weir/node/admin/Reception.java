@@ -171,12 +171,12 @@ final class Reception {
         }
         if (cause instanceof TimeoutException) {
             Problem problem = new Problem(
-                    503, "no-answer-in-time", "The cluster did not answer in time", "Ask again in a few seconds.");
+                    503, "no-answer-in-time", "The cluster did not reply in time", "Try again in a few seconds.");
             attempt.refused(problem.type());
             return Answers.problem(ProblemReport.of(problem)).addHeader(Answers.header("Retry-After", "2"));
         }
         LOG.error("{} {} failed", request.method().value(), request.getUri().path(), cause);
-        Problem problem = new Problem(500, "internal-error", "Internal error", "Its log says why.");
+        Problem problem = new Problem(500, "internal-error", "Internal error", "See the node's log for the cause.");
         attempt.refused(problem.type());
         return Answers.problem(ProblemReport.of(problem));
     }

@@ -60,7 +60,8 @@ final class RevocationResource {
                         409,
                         "too-many-revocations",
                         "Too many revocations",
-                        "There are " + MAX + ". Take back what is not needed, or rotate what signs the tokens.");
+                        "There are " + MAX
+                                + ". Remove those that are not needed, or rotate the signing key of the tokens.");
             }
             call.attempt().changed(List.of("revocation of " + EnumWords.of(kind) + " " + value + ": added"));
             return desk.revoke(kind, value, expires, call.caller().name())
@@ -99,14 +100,14 @@ final class RevocationResource {
 
     private static String value(Kind kind, JsonBody body) {
         String expected =
-                kind == Kind.API_KEY ? "the SHA-256 of the key in hex" : "what names the " + EnumWords.of(kind);
+                kind == Kind.API_KEY ? "the SHA-256 of the key in hex" : "the identifier of the " + EnumWords.of(kind);
         String value = body.text("value", MAX_VALUE_LENGTH, expected);
         if (kind != Kind.API_KEY) {
             return value;
         }
         String hash = value.toLowerCase(Locale.ROOT);
         if (hash.length() != 64 || !hash.chars().allMatch(c -> Character.digit(c, 16) >= 0 && c < 128)) {
-            throw Refusal.badRequest("value", "It is not 64 hex digits. Never send the key itself.", expected);
+            throw Refusal.badRequest("value", "The value is not 64 hex digits. Never send the key itself.", expected);
         }
         return hash;
     }

@@ -9,7 +9,10 @@ final class Spreads {
 
     static Refusal notStored() {
         Problem problem = new Problem(
-                503, "not-stored", "The change could not be kept", "This node could not write it down. Nothing holds.");
+                503,
+                "not-stored",
+                "The change could not be stored",
+                "This node could not write the change to disk. It is not in effect.");
         return new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", "2"));
     }
 }

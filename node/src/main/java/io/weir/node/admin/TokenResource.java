@@ -44,20 +44,23 @@ final class TokenResource {
         call.allowQuery();
         return JsonBody.read(call, system, "name", "role", "expires").thenCompose(body -> {
             String name = Quantities.name(body.text("name", MAX_NAME_LENGTH, NAMES))
-                    .orElseThrow(() -> Refusal.badRequest("name", "It is no name.", NAMES));
+                    .orElseThrow(() -> Refusal.badRequest("name", "The name is invalid.", NAMES));
             AdminRole role = AdminRole.of(body.text("role", MAX_NAME_LENGTH, ROLES))
                     .orElseThrow(() -> Refusal.badRequest("role", "There is no such role.", ROLES));
             Optional<Instant> expires = body.future("expires", Instant.now());
             List<Token> known = tokens.list();
             if (name.equals(AdminTokens.NODE_HOLDER)
                     || known.stream().anyMatch(token -> token.name().equals(name))) {
-                throw new Refusal(Refusal.of(409, "name-taken", "A token has this name", "Names tell who did what.")
+                throw new Refusal(Refusal.of(
+                                409,
+                                "name-taken",
+                                "The token name is already in use",
+                                "Choose another name: names identify callers in the audit log.")
                         .report()
                         .at("name", NAMES));
             }
             if (known.size() >= MAX) {
-                throw Refusal.of(
-                        409, "too-many-tokens", "There is no room for another token", "Revoke those not used.");
+                throw Refusal.of(409, "too-many-tokens", "Too many tokens", "Revoke unused tokens.");
             }
             call.attempt().changed(List.of("token " + name + " (" + role.word() + "): added"));
             return tokens.create(name, role, expires, call.caller().name()).thenApply(TokenResource::issued);
@@ -91,8 +94,8 @@ final class TokenResource {
                     409,
                     "token-in-use",
                     "The token belongs to a node",
-                    "To end it, remove the file of weir.admin.token-file on " + token.by()
-                            + " and start the node again: it makes a new one.");
+                    "To revoke it, remove the file of weir.admin.token-file on " + token.by()
+                            + " and restart the node, which creates a new token.");
         }
         String name = ofNode ? id : token.name();
         call.attempt().changed(List.of("token " + name + " (" + token.role().word() + "): removed"));

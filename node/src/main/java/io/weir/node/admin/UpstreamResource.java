@@ -61,7 +61,7 @@ final class UpstreamResource {
                 switch (call.query(SESSIONS).orElse("stay")) {
                     case "stay" -> Drain.SESSIONS_STAY;
                     case "move" -> Drain.SESSIONS_MOVE;
-                    default -> throw Refusal.badRequest(SESSIONS, "It is neither stay nor move.", "stay, move");
+                    default -> throw Refusal.badRequest(SESSIONS, "The value is neither stay nor move.", "stay, move");
                 };
         return set(call, drain);
     }

@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 /** {@code weir audit FILE...}. */
 @Command(
         name = "audit",
-        description = "Says whether the audit log of a node is as it was written. Files that were put aside come first:"
-                + " audit.jsonl.2 audit.jsonl.1 audit.jsonl",
+        description = "Verifies the integrity of a node's audit log. List rotated files first: audit.jsonl.2 "
+                + "audit.jsonl.1 audit.jsonl",
         mixinStandardHelpOptions = true)
 final class AuditCommand implements Callable<Integer> {
     private static final int BROKEN = 1;

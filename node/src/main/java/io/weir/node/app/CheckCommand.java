@@ -14,10 +14,10 @@ import picocli.CommandLine.Parameters;
 /** {@code weir check FILE}. */
 @Command(
         name = "check",
-        description = "Says what is wrong with a gateway document: every mistake at once, one line each.",
+        description = "Validates a configuration file and prints all errors, one per line.",
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "The document, YAML or JSON.")
+    @Parameters(paramLabel = "FILE", description = "The configuration file, YAML or JSON.")
     private Path file = Path.of("weir.yaml");
 
     private Check.Findings contracts(GatewayDocument document) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code weir hash}: reads one line, a secret, and prints what the document has of it. */
 @Command(
         name = "hash",
-        description = "Reads a secret from standard input (one line) and prints its hash for the gateway document.",
+        description = "Reads a secret from standard input (one line) and prints its hash for the configuration.",
         mixinStandardHelpOptions = true)
 final class HashCommand implements Callable<Integer> {
     private static final int MAX_LENGTH = 1024;

@@ -31,7 +31,7 @@ final class NodeCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Node settings (HOCON). Environment and --set are stronger.")
+            description = "Node settings (HOCON). Environment variables and --set take precedence.")
     private @Nullable Path config;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "One setting, e.g. weir.node.name=gateway-1.")

@@ -183,8 +183,8 @@ final class WeirNode implements Rejoining.Node {
             join(own, ended);
             if (!ended.isDone() && own.hasOutdated(durable)) {
                 LOG.warn(
-                        "this node was off for more than 9 days while others ran: its copy of tokens, revocations, certificates"
-                                + " and the like is in {} now, and the others send theirs",
+                        "this node was down for more than 9 days while others ran: its copy of the shared state (tokens,"
+                                + " revocations, certificates) was moved to {} and is fetched from the other nodes",
                         DataDirectory.putDurableAside(settings.dataDir()));
             }
         }

@@ -12,7 +12,7 @@ import io.weir.protocol.http.RequestHead;
  */
 final class HttpsRedirectFilter implements Filter {
     private static final Problem NO_HOST = Problem.of(400, "bad-request", "The request is malformed")
-            .withDetail("The request names no host, which is needed to say where HTTPS is");
+            .withDetail("The request has no host, which the redirect to HTTPS requires");
     private static final byte[] NOTHING = {};
 
     private final int status;

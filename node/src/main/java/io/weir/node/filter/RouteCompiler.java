@@ -81,7 +81,8 @@ final class RouteCompiler {
     /** Takes what {@link PathGuards} finds ambiguous. */
     private RoutePlan ambiguousPath() {
         Problem problem = Problem.of(400, "ambiguous-path", "Ambiguous path")
-                .withDetail("Write it in the usual form: without encoded slashes and parameters, in the usual case.");
+                .withDetail(
+                        "Send the path in its canonical form: without encoded slashes or parameters, in the route's letter case.");
         return new RoutePlan(
                 plans.size(),
                 "ambiguous-path",

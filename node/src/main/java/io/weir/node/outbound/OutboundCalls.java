@@ -165,7 +165,7 @@ public final class OutboundCalls implements HttpCalls {
             if (source != null) {
                 source.cancel();
             }
-            body.completeExceptionally(new IOException("the answer has more than " + mostBytes + " bytes"));
+            body.completeExceptionally(new IOException("the response has more than " + mostBytes + " bytes"));
         }
 
         @Override

@@ -14,8 +14,8 @@ public final class Freshness {
     private static final long CENTURY = 100L * 365 * 24 * 3600 * 1_000_000_000L;
 
     /** What is answered when a node cannot catch up in time. */
-    public static final Problem OUT_OF_DATE = Problem.of(
-            503, "node-out-of-date", "This node does not know what has changed in the cluster; another one may");
+    public static final Problem OUT_OF_DATE =
+            Problem.of(503, "node-out-of-date", "This node has not caught up with the cluster; try another node");
 
     /** Of what nobody else can change. */
     public static final Freshness LASTING = new Freshness();

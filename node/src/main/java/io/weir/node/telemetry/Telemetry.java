@@ -98,25 +98,28 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
 
     /** Adds the counters of leases and learned sessions. Once. */
     public void watch(LimitCounters limits, LongSupplier sessionsOwned, LongSupplier sessionsCached) {
-        counter("weir.limit.asks", "Asks for leases that were sent to owners", limits::asks);
+        counter("weir.limit.asks", "Lease requests sent to owners", limits::asks);
         counter("weir.limit.grants", "Leases received", limits::grants);
-        counter("weir.limit.tokens.granted", "Requests that those leases allow", limits::tokensGranted);
-        counter("weir.limit.refusals", "Owners' answers that nothing is left for a while", limits::refusals);
+        counter("weir.limit.tokens.granted", "Requests allowed by the leases received", limits::tokensGranted);
+        counter("weir.limit.refusals", "Replies from owners that a limit is exhausted", limits::refusals);
         counter(
                 "weir.limit.grants.ignored",
                 "Leases that came too late or from an outdated owner",
                 limits::grantsIgnored);
         counter("weir.limit.denials", "Requests denied", limits::denials);
-        counter("weir.limit.share.admissions", "Requests admitted from standing shares", limits::admittedByShare);
-        gauge("weir.limit.shares.awake", "Partitions without an owner, in which shares are awake", limits::sharesAwake);
+        counter("weir.limit.share.admissions", "Requests admitted from fallback shares", limits::admittedByShare);
+        gauge(
+                "weir.limit.shares.awake",
+                "Partitions without an owner, in which fallback shares apply",
+                limits::sharesAwake);
         gauge("weir.limit.partitions.owned", "Partitions of limits that this node owns", limits::partitionsOwned);
         gauge("weir.sessions.owned", "Learned sessions that this node owns", sessionsOwned);
-        gauge("weir.sessions.cached", "Learned sessions that this node remembers", sessionsCached);
+        gauge("weir.sessions.cached", "Learned sessions cached on this node", sessionsCached);
     }
 
     /** Adds how many signed requests are remembered. Once. */
     public void watchMarks(LongSupplier marks) {
-        gauge("weir.signature.marks", "Signed requests that are remembered here because they may come once", marks);
+        gauge("weir.signature.marks", "Signed requests recorded on this node for replay protection", marks);
     }
 
     /** Adds what the caches hold and have done. Once. */
@@ -126,7 +129,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
 
     /** Adds what there is of revocations and of the admin API. Once. */
     public void watch(LongSupplier revocations, LongSupplier wrongCredentials) {
-        gauge("weir.revocations", "Revocations that are known here", revocations);
+        gauge("weir.revocations", "Revocations on this node", revocations);
         counter("weir.admin.wrong.credentials", "Requests to the admin API with a wrong credential", wrongCredentials);
     }
 
@@ -134,8 +137,11 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
     public void watch(ProviderCounters providers) {
         counter("weir.jwks.fetched", "Sets of keys that were fetched", providers::keysFetched);
         counter("weir.jwks.failures", "Fetches of keys that failed", providers::fetchesFailed);
-        counter("weir.introspections", "Introspections that were answered", providers::introspected);
-        counter("weir.introspections.failed", "Introspections without an answer", providers::introspectionsFailed);
+        counter("weir.introspections", "Introspection requests that got a response", providers::introspected);
+        counter(
+                "weir.introspections.failed",
+                "Introspection requests without a response",
+                providers::introspectionsFailed);
     }
 
     /** Adds the counters of ordered certificates. Once. */

@@ -55,7 +55,7 @@ class EarlierNamesTest {
         assertThat(DocumentReader.read(both, "t.yaml").mistakes())
                 .singleElement()
                 .hasToString(
-                        "t.yaml:7:37: upstreams[0].health.panic: is there as panic-threshold too (expected one of the two names)");
+                        "t.yaml:7:37: upstreams[0].health.panic: is also set as panic-threshold, its new name (expected one of the two names)");
     }
 
     @Test

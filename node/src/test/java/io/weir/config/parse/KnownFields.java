@@ -20,7 +20,7 @@ final class KnownFields {
 
     private void visit(String path, JsonNode schema) {
         schema.path("properties").properties().forEach(property -> {
-            if (!property.getValue().path("description").asText().startsWith("Now called")) {
+            if (!property.getValue().path("description").asText().startsWith("Renamed to")) {
                 String name = path.isEmpty() ? property.getKey() : path + "." + property.getKey();
                 found.add(name);
                 visit(name, property.getValue());

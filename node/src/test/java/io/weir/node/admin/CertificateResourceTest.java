@@ -73,7 +73,8 @@ class CertificateResourceTest {
                 admin.send(admin.request("/v1/certificates/pay/order").POST(BodyPublishers.noBody()));
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(node.certificates.uploaded).isEqualTo("pay wanted anew");
-        node.certificates.outcome = new Outcome.InUse("certificate shop of the live document is uploaded, not ordered");
+        node.certificates.outcome =
+                new Outcome.InUse("certificate shop of the live configuration is uploaded, not ordered");
         assertThat(admin.send(admin.request("/v1/certificates/shop/order").POST(BodyPublishers.noBody()))
                         .statusCode())
                 .isEqualTo(409);

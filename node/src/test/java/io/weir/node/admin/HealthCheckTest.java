@@ -110,7 +110,7 @@ class HealthCheckTest {
     @Test
     void aRevisionThatCannotBeUsedIsNamedWithItsReason() throws IOException {
         start();
-        node.failure = "revision 128 cannot be used on gateway-3: certificate site: /etc/site.pem is not there";
+        node.failure = "revision 128 cannot be used on gateway-3: certificate site: /etc/site.pem does not exist";
         assertThat(send(server.address(), "GET /health/ready HTTP/1.0"))
                 .as("it serves an earlier one")
                 .startsWith("HTTP/1.1 200");

@@ -37,12 +37,12 @@ class CacheExampleTest {
     @Test
     void theBackendIsAskedAsOftenAsTheReadmeSays() {
         try (WireClient client = gateway.client()) {
-            assertThat(client.get("/minute?id=7").body()).isEqualTo("answer 1\n");
-            assertThat(client.get("/minute?id=7&from=mail").body()).isEqualTo("answer 1\n");
-            assertThat(client.get("/page").body()).isEqualTo("answer 2\n");
-            assertThat(client.get("/page").body()).isEqualTo("answer 2\n");
-            assertThat(client.get("/own").body()).isEqualTo("answer 4\n");
-            assertThat(client.get("/own").body()).isEqualTo("answer 5\n");
+            assertThat(client.get("/minute?id=7").body()).isEqualTo("response 1\n");
+            assertThat(client.get("/minute?id=7&from=mail").body()).isEqualTo("response 1\n");
+            assertThat(client.get("/page").body()).isEqualTo("response 2\n");
+            assertThat(client.get("/page").body()).isEqualTo("response 2\n");
+            assertThat(client.get("/own").body()).isEqualTo("response 4\n");
+            assertThat(client.get("/own").body()).isEqualTo("response 5\n");
         }
     }
 }

@@ -68,7 +68,7 @@ final class NamedPathsTest {
             Path nowhere = folder.resolve("nowhere.pem");
             NodeSettings missing = settings(Optional.empty(), others, setting, nowhere.toString());
             assertThatThrownBy(() -> new WeirNode(missing, Optional.empty()).run())
-                    .hasMessage(setting + ": " + nowhere + " is not there");
+                    .hasMessage(setting + ": " + nowhere + " does not exist");
         }
     }
 
@@ -88,6 +88,6 @@ final class NamedPathsTest {
                 .containsExactly(
                         file + " cannot be read by user " + user + ": permission denied",
                         file + " cannot be written by user " + user
-                                + ": permission denied (expected a place that this process may write)");
+                                + ": permission denied (expected a path that this process can write to)");
     }
 }

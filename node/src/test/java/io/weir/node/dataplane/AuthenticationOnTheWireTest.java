@@ -176,7 +176,7 @@ final class AuthenticationOnTheWireTest {
                 "Bob:password   | beta   | a user with a name of its own",
                 "beta:password  | nobody | which then is the only one",
                 "acme:passwort  | nobody | a wrong password",
-                "root:password  | nobody | a user that is not there",
+                "root:password  | nobody | a user that does not exist",
                 "acme:          | nobody | an empty password",
                 ":password      | nobody | an empty name",
                 "acme           | nobody | no password",

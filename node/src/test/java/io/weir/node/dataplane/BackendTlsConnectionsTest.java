@@ -166,7 +166,7 @@ final class BackendTlsConnectionsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''                                                            | is not there         | no such file",
+                "''                                                            | does not exist         | no such file",
                 "no certificate at all                                         | certificates in PEM  | only text",
                 "'-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----'| certificates in PEM  | nonsense in PEM"
             })
@@ -301,7 +301,7 @@ final class BackendTlsConnectionsTest {
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").problem()).isEqualTo("backend-tls-failed");
             assertThat(backend.accepted()).isZero();
-            assertThat(log.lines()).singleElement().asString().contains("is not there");
+            assertThat(log.lines()).singleElement().asString().contains("is not available");
             certificates.put("us", CA.leaf("gateway").client().issue());
             assertThat(client.get("/").status()).isEqualTo(200);
         }
@@ -421,7 +421,7 @@ final class BackendTlsConnectionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true , true , ''", "false, false, TLS: its certificate was not issued by anybody who is trusted"})
+    @CsvSource({"true , true , ''", "false, false, TLS: its certificate was not issued by a trusted CA"})
     void aProbeTrustsWhomTrafficTrusts(boolean known, boolean healthy, String reason) {
         trust(known ? CA : OTHER);
         for (Health.Probe what :

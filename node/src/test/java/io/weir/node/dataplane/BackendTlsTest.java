@@ -113,13 +113,13 @@ final class BackendTlsTest {
                         shows(STRANGER.leaf("localhost").addresses("127.0.0.1").issue()),
                         "",
                         "backend-tls-failed",
-                        "not issued by anybody who is trusted"),
+                        "not issued by a trusted CA"),
                 new Bad(
                         "signed by itself",
                         shows(CA.leaf("localhost").addresses("127.0.0.1").signedByItself()),
                         "",
                         "backend-tls-failed",
-                        "not issued by anybody who is trusted"),
+                        "not issued by a trusted CA"),
                 new Bad(
                         "for another host",
                         shows(CA.leaf("other.example.com").issue()),
@@ -147,7 +147,7 @@ final class BackendTlsTest {
                         }),
                         "",
                         "backend-tls-failed",
-                        "does not speak TLS"),
+                        "does not use TLS"),
                 new Bad(
                         "that greets in plain text",
                         () -> TestBackend.playing(connection -> {
@@ -156,7 +156,7 @@ final class BackendTlsTest {
                         }),
                         "",
                         "backend-tls-failed",
-                        "does not speak TLS"),
+                        "does not use TLS"),
                 new Bad(
                         "that hangs up during the handshake",
                         () -> TestBackend.playing(connection -> connection.skip(10)),

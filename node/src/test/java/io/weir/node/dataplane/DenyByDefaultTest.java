@@ -73,7 +73,7 @@ final class DenyByDefaultTest {
             assertThat(answer.status()).as(reason).isEqualTo(denying);
             if (denying == 403) {
                 assertThat(answer.problem()).isEqualTo("forbidden");
-                assertThat(answer.body()).contains("No rule says who may");
+                assertThat(answer.body()).contains("The route has no authorize policy");
                 assertThat(backend.requests()).isEmpty();
             }
             gateway.change(document(backend, ""));

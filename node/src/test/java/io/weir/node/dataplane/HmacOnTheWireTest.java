@@ -162,7 +162,7 @@ final class HmacOnTheWireTest {
                                 "request-line: x\r\n"
                                         + kong("date request-line", "date: " + now + "\nrequest-line: x"))),
                 row(
-                        "a field that is not there",
+                        "a field that does not exist",
                         401,
                         dated(now, kong("date request-line x-a", "date: " + now + "\n" + LINE + "\nx-a:"))),
                 row(

@@ -124,7 +124,7 @@ final class Http2BackendTlsTest {
             assertThat(backend.requests()).isEmpty();
             assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshake.FAILED);
             assertThat(String.join("\n", log.lines()))
-                    .contains(known == null ? "does not agree to h2" : "no application protocol");
+                    .contains(known == null ? "does not negotiate h2" : "no application protocol");
         }
     }
 
@@ -150,7 +150,7 @@ final class Http2BackendTlsTest {
     @CsvSource(
             textBlock =
                     """
-        answers,  connect-failed,  it speaks HTTP/1.1
+        answers,  connect-failed,  it uses HTTP/1.1
         closes,   connect-failed,  it closes at once
         silent,   connect-timeout, it says nothing
         noise,    connect-failed,  it says something else

@@ -40,7 +40,7 @@ final class Http2LargeHeadsTest {
                 WireMessage refused = client.get("/large", "X-A: " + "x".repeat(5000) + "\r\n");
                 assertThat(refused.status()).isEqualTo(431);
                 assertThat(refused.problem()).isEqualTo("head-too-large");
-                assertThat(refused.body()).contains("The backend takes no head");
+                assertThat(refused.body()).contains("The request headers exceed the upstream's limit");
             }
             assertThat(client.get("/small").body()).isEqualTo("ok");
             Await.until(() -> "all exchanges are over", () -> gateway.inFlight() == 0);

@@ -75,10 +75,10 @@ final class Http2ProbesTest {
         200, -,              0,  false, it is not serving,               no message
         200, -,              5,  false, gRPC status 5,                   a service that it does not know
         200, 00000000020801, 14, false, gRPC status 14,                  an error behind the message
-        200, 00000000020801, x,  false, the gRPC status is none,         no number
-        200, 00000000020801, -,  false, the answer has no gRPC status,   no trailers
+        200, 00000000020801, x,  false, the gRPC status is invalid,         no number
+        200, 00000000020801, -,  false, the response has no gRPC status,   no trailers
         503, -,              -,  false, status 503,                      not even gRPC
-        200, ff00000002,     0,  false, the answer is not gRPC,          no frame
+        200, ff00000002,     0,  false, the response is not gRPC,          no frame
         """)
     void theAnswerOfTheServiceDecides(
             String status, String message, String code, boolean healthy, String said, String reason) {
@@ -119,7 +119,7 @@ final class Http2ProbesTest {
                                         .waitForTheEnd(),
                                 PAGE)
                         .reason())
-                .isEqualTo("the answer is not HTTP/2");
+                .isEqualTo("the response is not HTTP/2");
     }
 
     @Test
@@ -148,7 +148,7 @@ final class Http2ProbesTest {
         auto, h2,       HTTP/2,   ''
         auto, http/1.1, HTTP/1.1, ''
         h2,   h2,       HTTP/2,   ''
-        h2,   -,        -,        it does not agree to h2 (ALPN)
+        h2,   -,        -,        it does not negotiate h2 (ALPN)
         """)
     void aProbeSpeaksWhatIsAgreedUpon(String protocol, String known, String spoken, String reason, @TempDir Path folder)
             throws IOException {

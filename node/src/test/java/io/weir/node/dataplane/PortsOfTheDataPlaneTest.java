@@ -81,7 +81,7 @@ final class PortsOfTheDataPlaneTest {
                                 connection -> connection.write("hello\r\n").request(),
                                 PAGE)
                         .reason())
-                .isEqualTo("the answer is not HTTP");
+                .isEqualTo("the response is not HTTP");
     }
 
     @EveryTransport
@@ -101,7 +101,7 @@ final class PortsOfTheDataPlaneTest {
                 TestGateway gateway =
                         TestGateway.start(transport, Documents.to(silent).toString())) {
             assertThat(probe(gateway, PAGE, Duration.ofMillis(50)))
-                    .isEqualTo(new Probes.Result(false, "no answer in time"));
+                    .isEqualTo(new Probes.Result(false, "no response in time"));
             Await.until(() -> "closed", () -> silent.open() == 0);
         }
     }
@@ -117,7 +117,7 @@ final class PortsOfTheDataPlaneTest {
         try (TestGateway gateway = TestGateway.start(
                         Documents.toAddresses("no-such-host.invalid:80").toString());
                 WireClient client = gateway.client()) {
-            assertThat(probe(gateway, PAGE, Duration.ofSeconds(10)).reason()).isEqualTo("the host is not known");
+            assertThat(probe(gateway, PAGE, Duration.ofSeconds(10)).reason()).isEqualTo("the host cannot be resolved");
             assertThat(client.get("/").problem()).isEqualTo("connect-failed");
         }
     }

@@ -92,7 +92,7 @@ final class SignedRequestsOnTheWireTest {
                         get().covering("@method", "@authority", "@path", "@query")
                                 .by(SECRET, SECRET_ID)),
                 row(
-                        "parts without a query that is not there",
+                        "parts without a query that does not exist",
                         200,
                         SignedText.get("/a")
                                 .covering("@method", "@authority", "@path")
@@ -162,7 +162,7 @@ final class SignedRequestsOnTheWireTest {
                                 .by(SECRET, SECRET_ID)
                                 .replace("x-a: b", "x-a: b\r\nx-a: c")),
                 row(
-                        "a field that is not there",
+                        "a field that does not exist",
                         401,
                         get().covering("@method", "@target-uri", "x-a").by(SECRET, SECRET_ID)),
                 row(

@@ -146,7 +146,7 @@ final class SnapshotCompilerTest {
         "/a/x,           X-Version: v1, api/v1,              named",
         "/a/x,           X-Other: x,    api/v2,              the default",
         "/a,             X-Version: v1, api/v1,              the api's path itself",
-        "/a/x,           X-Version: v9, api/unknown-version, a version that is not there",
+        "/a/x,           X-Version: v9, api/unknown-version, a version that does not exist",
         "/ab,            X-Version: v1, none,                another path",
     })
     void versionsInAField(String path, String field, String expected, String reason) {

@@ -74,7 +74,7 @@ public final class FakePorts {
 
     /** Has no files and no environment. */
     public static final Secrets NO_SECRETS = ref -> {
-        throw new IOException(ref + " is not there");
+        throw new IOException(ref + " does not exist");
     };
 
     /** Ends no session. */

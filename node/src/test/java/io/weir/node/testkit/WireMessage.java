@@ -52,7 +52,7 @@ public record WireMessage(String start, List<String> fields, String body, List<S
     public Optional<String> field(String name) {
         List<String> values = values(name);
         if (values.size() > 1) {
-            throw new AssertionError(name + " is there more than once: " + values);
+            throw new AssertionError(name + " appears more than once: " + values);
         }
         return values.stream().findFirst();
     }

@@ -108,11 +108,11 @@ final class JsonAnswerTest {
             delimiter = '|',
             textBlock =
                     """
-        200 | content-type: text/html            | It is not gRPC: HTTP status 200
-        200 |                                    | It is not gRPC: HTTP status 200
-        200 | content-type: application/grpc-web | It is not gRPC: HTTP status 200
-        200 | content-type: application/grpcx    | It is not gRPC: HTTP status 200
-        503 | content-type: application/grpc     | It is not gRPC: HTTP status 503
+        200 | content-type: text/html            | The response is not gRPC: HTTP status 200
+        200 |                                    | The response is not gRPC: HTTP status 200
+        200 | content-type: application/grpc-web | The response is not gRPC: HTTP status 200
+        200 | content-type: application/grpcx    | The response is not gRPC: HTTP status 200
+        503 | content-type: application/grpc     | The response is not gRPC: HTTP status 503
         """)
     void whatIsNotGrpcIsABadAnswer(int status, String line, String why) {
         answer(UNARY).onHead(line == null ? Collected.head(status) : Collected.head(status, line, "X-A: 1"), told);
@@ -132,14 +132,14 @@ final class JsonAnswerTest {
             delimiter = '|',
             textBlock =
                     """
-        compressed  | A message is compressed, which was not asked for
-        flagged     | Its frames are malformed
-        web         | A message is compressed, which was not asked for
+        compressed  | A message is compressed, which was not requested
+        flagged     | The response has malformed frames
+        web         | A message is compressed, which was not requested
         large       | A message is larger than policies[].transcode.max-message
-        twice       | It has more than one message
-        garbage     | Its message is no weir.test.Book
-        cut         | It ends within a message
-        none        | It has no message
+        twice       | The response has more than one message
+        garbage     | The response message is not a valid weir.test.Book
+        cut         | The response ends within a message
+        none        | The response has no message
         """)
     void aBadMessageIsABadAnswer(String kind, String why) {
         JsonAnswer answer = answer(UNARY);

@@ -154,7 +154,7 @@ final class TranscodingTest {
         POST /v1/echo                  | {"a":1}          | 400 | invalid-message        | /a
         POST /v1/echo                  | {"nested":{"color":"PINK"}} | 400 | invalid-message | /nested/color
         GET /v1/books/a                | {}               | 415 | unsupported-media-type | takes no body
-        POST /v1/upload                | {}               | 501 | not-implemented        | stream of messages
+        POST /v1/upload                | {}               | 501 | not-implemented        | Client-streaming
         """)
     void whatIsNoCallIsRefused(String start, String body, int status, String problem, String said) {
         WireMessage answer = ask(start, body == null ? "" : body, "");

@@ -24,12 +24,12 @@ final class BodyStepsMistakesTest {
         [{ merge: { a: { b: "{path.id" } } }]           | body[0].merge.a.b   | has a { that is not closed
         [{ merge: { a: ["{consumer.nam}"] } }]          | body[0].merge.a[0]  | did you mean consumer.name?
         [{ merge: { a: yes } }]                         | body[0].merge.a     | true or false
-        [{ merge: { a: 0x10 } }]                        | body[0].merge.a     | a number of JSON
-        [{ project: "a b" }]                            | body[0].project     | is no JSONata
-        [{ project: "a[" }]                             | body[0].project     | is no JSONata
+        [{ merge: { a: 0x10 } }]                        | body[0].merge.a     | a JSON number
+        [{ project: "a b" }]                            | body[0].project     | is not valid JSONata
+        [{ project: "a[" }]                             | body[0].project     | is not valid JSONata
         [{ project: "$match(a, /x/)" }]                 | body[0].project     | has $match
         [{ project: "$contains(a, /x/)" }]              | body[0].project     | has a regular expression
-        [{ project: a, on-failure: skip }]              | body[0].on-failure  | has no meaning here
+        [{ project: a, on-failure: skip }]              | body[0].on-failure  | has no effect here
         [{ project: a, when: { status: 200 } }]         | body[0].when        | is not a known field
         [{ patch: [] }]                                 | body[0].patch       | is empty
         [{ patch: [{}] }]                               | body[0].patch[0].op | is missing
@@ -38,12 +38,12 @@ final class BodyStepsMistakesTest {
         [{ patch: [{ op: add, path: a, value: 1 }] }]   | body[0].patch[0].path | a JSON Pointer
         [{ patch: [{ op: add, path: /a~2, value: 1 }] }] | body[0].patch[0].path | a JSON Pointer
         [{ patch: [{ op: add, path: /a }] }]            | body[0].patch[0].value | is missing
-        [{ patch: [{ op: remove, path: /a, value: 1 }] }] | body[0].patch[0].value | has no meaning for remove
+        [{ patch: [{ op: remove, path: /a, value: 1 }] }] | body[0].patch[0].value | has no effect for remove
         [{ patch: [{ op: remove, path: "" }] }]         | body[0].patch[0].path | is the whole body
         [{ patch: [{ op: move, path: /a }] }]           | body[0].patch[0].from | is missing
         [{ patch: [{ op: move, from: /a, path: /a/b }] }] | body[0].patch[0].path | is within from
-        [{ patch: [{ op: test, from: /a, path: /a, value: 1 }] }] | body[0].patch[0].from | has no meaning for test
-        [{ patch: [{ op: add, path: /a, value: "{x}" }] }] | body[0].patch[0].value | has no meaning for {x}
+        [{ patch: [{ op: test, from: /a, path: /a, value: 1 }] }] | body[0].patch[0].from | has no effect for test
+        [{ patch: [{ op: add, path: /a, value: "{x}" }] }] | body[0].patch[0].value | has an unknown variable {x}
         [{ patch: [{ op: add, path: /a, value: 1, test: 1 }] }] | body[0].patch[0].test | is not a known field
         [{ patch: [{ op: remove, path: /a }], on-failure: maybe }] | body[0].on-failure | refuse or skip
         """)
@@ -75,15 +75,14 @@ final class BodyStepsMistakesTest {
     void whatTemplatesAskForHasToBeThere() {
         assertThat(read("[x]", "[{ merge: { a: \"{path.idd}\" } }]").mistakes())
                 .anySatisfy(mistake -> assertThat(mistake.toString())
-                        .contains("\"x\" asks for {path.idd}")
+                        .contains("\"x\" uses {path.idd}")
                         .contains("did you mean id?"));
         assertThat(read("[x]", "[{ patch: [{ op: add, path: /a, value: [{ b: \"{jwt.sub}\" }] }] }]")
                         .mistakes())
-                .anySatisfy(mistake -> assertThat(mistake.toString()).contains("no token is asked for here"));
+                .anySatisfy(mistake -> assertThat(mistake.toString()).contains("no policy here requires a token"));
         assertThat(read("[x, store]", "[{ merge: { a: \"{client.address}\" } }]")
                         .mistakes())
-                .anySatisfy(
-                        mistake -> assertThat(mistake.toString()).contains("does not tell stored answers apart by"));
+                .anySatisfy(mistake -> assertThat(mistake.toString()).contains("does not include in its cache key"));
     }
 
     private static ParseResult read(String policies, String body) {

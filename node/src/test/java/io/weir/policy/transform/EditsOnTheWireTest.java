@@ -171,7 +171,7 @@ final class EditsOnTheWireTest {
         }
         WireMessage costly = post("/costly", "application/json", list + "]}");
         assertThat(costly.status()).isEqualTo(422);
-        assertThat(costly.body()).contains("more than it may");
+        assertThat(costly.body()).contains("exceeded its cost limit");
         assertThat(backend.requests()).isEmpty();
     }
 

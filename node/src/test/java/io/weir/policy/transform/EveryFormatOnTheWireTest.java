@@ -134,13 +134,13 @@ final class EveryFormatOnTheWireTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        application/cbor                  | \u009b\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff | 400 | ends too early | a huge length
-        application/msgpack               | \u00dd\u00ff\u00ff\u00ff\u00ff                         | 400 | ends too early | a huge array
+        application/cbor                  | \u009b\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff\u00ff | 400 | is truncated   | a huge length
+        application/msgpack               | \u00dd\u00ff\u00ff\u00ff\u00ff                         | 400 | is truncated   | a huge array
         application/yaml                  | a: &b [*b]                                             | 400 | anchor         | an alias to itself
         application/x-www-form-urlencoded | a=%ff                                                  | 400 | UTF-8          | bytes that are no text
         application/x-ndjson              | {"a":1,"a":2}                                          | 400 | twice          | a name twice
         text/csv                          | a,b                                                    | 200 | []             | nothing but names
-        application/xml                   | <a>&#xD800;</a>                                        | 400 | no XML         | half a character
+        application/xml                   | <a>&#xD800;</a>                                        | 400 | invalid or unsupported XML         | half a character
         """)
     void whatIsHostileIsRefused(String type, String body, int status, String word, String reason) {
         int before = backend.requests().size();
@@ -156,7 +156,8 @@ final class EveryFormatOnTheWireTest {
         WireMessage answer =
                 post("application/json", "application/msgpack", "Content-Length: " + huge.length() + "\r\n", huge);
         assertThat(answer.status()).isEqualTo(502);
-        assertThat(answer.body()).contains("urn:weir:problem:bad-answer", "no exact form in MessagePack");
+        assertThat(answer.body())
+                .contains("urn:weir:problem:bad-answer", "cannot be represented exactly in MessagePack");
     }
 
     @Test

@@ -37,9 +37,9 @@ final class TransformMistakesTest {
         transform: { soap: { operation: Get, namespace: "urn:x", version: "2.0" } } | transform.soap.version | "2.0"
         transform: { soap: { operation: Get, namespace: "urn:x", side: both } } | transform.soap.side       | backend or client
         transform: { soap: { operation: Get, namespace: "urn:x", action: 'a"b' } } | transform.soap.action  | without quotes
-        transform: { soap: { operation: Get, namespace: "urn:x", header: { "a b": c } } } | transform.soap.header.a b | no element with a text
-        transform: { soap: { operation: Get, namespace: "urn:x", side: client, header: { a: b } } } | transform.soap.header | for backends that speak SOAP
-        transform: { soap: { operation: Get, namespace: "urn:x" }, response: { offer: [text/xml] } } | transform.response | is beside soap
+        transform: { soap: { operation: Get, namespace: "urn:x", header: { "a b": c } } } | transform.soap.header.a b | not an element with a text
+        transform: { soap: { operation: Get, namespace: "urn:x", side: client, header: { a: b } } } | transform.soap.header | only to SOAP backends
+        transform: { soap: { operation: Get, namespace: "urn:x" }, response: { offer: [text/xml] } } | transform.response | cannot be combined with soap
         """)
     void eachMistakeIsFoundWhereItIs(String policy, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, " + policy + " }]\n";

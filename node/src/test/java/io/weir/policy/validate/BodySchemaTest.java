@@ -113,24 +113,24 @@ final class BodySchemaTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            {"type":"strong"}                                       | #/type: is no JSON Schema
-            {"properties":{"a":{"minimum":"1"}}}                    | #/properties/a/minimum: is no JSON Schema
-            {"items":[{}]}                                          | #/items: is no JSON Schema
-            {"exclusiveMinimum":true}                               | #/exclusiveMinimum: is no JSON Schema
-            {"required":"a"}                                        | #/required: is no JSON Schema
+            {"type":"strong"}                                       | #/type: is not valid JSON Schema
+            {"properties":{"a":{"minimum":"1"}}}                    | #/properties/a/minimum: is not valid JSON Schema
+            {"items":[{}]}                                          | #/items: is not valid JSON Schema
+            {"exclusiveMinimum":true}                               | #/exclusiveMinimum: is not valid JSON Schema
+            {"required":"a"}                                        | #/required: is not valid JSON Schema
             {"$schema":"http://json-schema.org/draft-07/schema#"}   | #/$schema: is not JSON Schema 2020-12
-            {"properties":{"a":{"$id":"b"}}}                        | #/properties/a/$id: schemas within
-            {"$ref":"https://example.com/a.json"}                   | #/$ref: leads out of the document
-            {"items":{"$ref":"other.json#/a"}}                      | #/items/$ref: leads out of the document
-            {"$ref":"file:///etc/passwd"}                           | #/$ref: leads out of the document
-            {"$ref":"classpath:logback.xml"}                        | #/$ref: leads out of the document
-            {"$ref":"#/$defs/none"}                                 | #/$ref: leads nowhere
-            {"$ref":"#none"}                                        | #/$ref: leads nowhere
-            {"$ref":"#/%zz"}                                        | #/$ref: leads nowhere
-            {"$ref":"#"}                                            | #: refers to itself
-            {"allOf":[{"$ref":"#/$defs/a"}],"$defs":{"a":{"not":{"$ref":"#"}}}} | refers to itself
-            {"$defs":{"a":{"$dynamicAnchor":"x","anyOf":[{"$dynamicRef":"#x"}]}}} | refers to itself
-            {"$defs":{"a":{"$anchor":"x"},"b":{"$anchor":"x"}}}     | the anchor is there twice
+            {"properties":{"a":{"$id":"b"}}}                        | #/properties/a/$id: nested schemas
+            {"$ref":"https://example.com/a.json"}                   | #/$ref: is an external reference
+            {"items":{"$ref":"other.json#/a"}}                      | #/items/$ref: is an external reference
+            {"$ref":"file:///etc/passwd"}                           | #/$ref: is an external reference
+            {"$ref":"classpath:logback.xml"}                        | #/$ref: is an external reference
+            {"$ref":"#/$defs/none"}                                 | #/$ref: cannot be resolved
+            {"$ref":"#none"}                                        | #/$ref: cannot be resolved
+            {"$ref":"#/%zz"}                                        | #/$ref: cannot be resolved
+            {"$ref":"#"}                                            | #: is a circular reference
+            {"allOf":[{"$ref":"#/$defs/a"}],"$defs":{"a":{"not":{"$ref":"#"}}}} | is a circular reference
+            {"$defs":{"a":{"$dynamicAnchor":"x","anyOf":[{"$dynamicRef":"#x"}]}}} | is a circular reference
+            {"$defs":{"a":{"$anchor":"x"},"b":{"$anchor":"x"}}}     | the anchor appears twice
             {"dependencies":{}}                                     | #/dependencies: is a keyword of older drafts
             {"$recursiveRef":"#"}                                   | #/$recursiveRef: is a keyword of older drafts
             {"pattern":"("}                                         | #/pattern: is a pattern that cannot
@@ -139,7 +139,7 @@ final class BodySchemaTest {
             {"pattern":"a{2000}"}                                   | #/pattern: is a pattern that cannot
             {"pattern":"((a{100}){100}){100}"}                      | #/pattern: is a pattern that
             {"patternProperties":{"(?<=a)b":true}}                  | #/patternProperties/(?<=a)b: is a pattern that cannot
-            {"properties":{"$ref":{"type":"strong"}}}               | #/properties/$ref/type: is no JSON Schema
+            {"properties":{"$ref":{"type":"strong"}}}               | #/properties/$ref/type: is not valid JSON Schema
             """)
     void aSchemaThatCannotBeUsedIsRefusedWithItsPlace(String schema, String message) {
         assertThatThrownBy(() -> schema(schema))

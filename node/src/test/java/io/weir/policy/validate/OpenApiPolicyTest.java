@@ -142,7 +142,7 @@ final class OpenApiPolicyTest {
             GET    | /v1/orders?limit=101          | ``               | 400 | query:limit            | out of bounds
             GET    | /v1/orders?limit=1e2          | ``               | 200 | ``                     | a whole number, too
             GET    | /v1/orders?limit=1e999999999  | ``               | 400 | query:limit            | a number that nobody can work with
-            GET    | /v1/orders?limit=             | ``               | 400 | query:limit            | nothing is no number
+            GET    | /v1/orders?limit=             | ``               | 400 | query:limit            | nothing is not a number
             GET    | /v1/orders?limit              | ``               | 400 | query:limit            | nor is this
             GET    | /v1/orders?limit=1&limit=2    | ``               | 400 | query:limit            | which one?
             GET    | /v1/orders?l%69mit=0          | ``               | 400 | query:limit            | the same name
@@ -155,7 +155,7 @@ final class OpenApiPolicyTest {
             GET    | /v1/orders?status=new&status=new&status=new | `` | 400 | query:status           | too many
             GET    | /v1/orders?ids=1,2,3          | ``               | 200 | ``                     | an array with commas
             GET    | /v1/orders?ids=1%2C2          | ``               | 400 | query:ids/0            | an encoded comma is none
-            GET    | /v1/orders?ids=1&ids=2        | ``               | 400 | query:ids              | it is there twice
+            GET    | /v1/orders?ids=1&ids=2        | ``               | 400 | query:ids              | it appears twice
             GET    | /v1/orders?flag=true          | ``               | 200 | ``                     | a truth
             GET    | /v1/orders?flag=              | ``               | 200 | ``                     | which may be empty
             GET    | /v1/orders?flag=yes           | ``               | 400 | query:flag             | no truth
@@ -170,7 +170,7 @@ final class OpenApiPolicyTest {
             GET    | /v1/orders                    | X-Range: 1       | 400 | header:X-Range         | too few
             GET    | /v1/orders                    | Cookie: a=b; sid=abcd | 200 | ``                | a cookie
             GET    | /v1/orders                    | Cookie: sid=abc  | 400 | cookie:sid             | a cookie that is too short
-            GET    | /v1/orders                    | Cookie: sid=abcd; sid=x | 400 | cookie:sid      | there twice, and the backend may take the other one
+            GET    | /v1/orders                    | Cookie: sid=abcd; sid=x | 400 | cookie:sid      | appears twice, and the backend may take the other one
             """)
     void pathsAndParameters(String method, String target, String fields, int status, String what, String reason) {
         WireMessage answer = ask(method, target, fields, "");
@@ -227,8 +227,8 @@ final class OpenApiPolicyTest {
             count=1&tag=a&tag=b&tag=c                     | 422 | "/tag"       | too many
             count=1&count=2                               | 422 | "/count"     | which one?
             count=1&more=hunter2                          | 422 | "/more"      | not described
-            count=1&text=%C3                              | 422 | not encoded  | no UTF-8
-            count=1&text=%                                | 422 | not encoded  | half an escape
+            count=1&text=%C3                              | 422 | not correctly encoded  | no UTF-8
+            count=1&text=%                                | 422 | not correctly encoded  | half an escape
             &count=1&                                     | 200 | ``           | nothing between
             =&count=1                                     | 422 | "/"          | a name that is none
             """)

@@ -90,7 +90,7 @@ final class ValidatePolicyTest {
             WireMessage answer = wire.send(post("Content-Type: application/json\r\n", "{\"id\":\"hunter2\"}"))
                     .answer();
             assertThat(answer.body())
-                    .contains("\"errors\":[{\"pointer\":\"/id\",\"detail\":\"does not keep to type \\\"integer\\\"\"}]")
+                    .contains("\"errors\":[{\"pointer\":\"/id\",\"detail\":\"violates type \\\"integer\\\"\"}]")
                     .doesNotContain("hunter2");
             assertThat(answer.field("content-type")).hasValue("application/problem+json");
         }
@@ -220,7 +220,7 @@ final class ValidatePolicyTest {
                     "\"file:" + wrong + "\"",
                     "wrong.json#/items/pattern: is a pattern that cannot be matched safely");
             refuses(gateway, "\"file:none.json\"", "file:none.json: cannot be read on this node");
-            refuses(gateway, "{ type: strong }", "policy \"order\"#/type: is no JSON Schema 2020-12");
+            refuses(gateway, "{ type: strong }", "policy \"order\"#/type: is not valid JSON Schema 2020-12");
         }
     }
 

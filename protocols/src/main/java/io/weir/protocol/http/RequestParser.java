@@ -80,7 +80,7 @@ public final class RequestParser {
     public HeadFault fault() {
         HeadFault known = fault;
         if (known == null) {
-            throw new IllegalStateException("the head is not bad");
+            throw new IllegalStateException("the request head has no error");
         }
         return known;
     }

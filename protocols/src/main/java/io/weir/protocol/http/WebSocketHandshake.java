@@ -27,8 +27,8 @@ public final class WebSocketHandshake {
 
     /** What is wrong with a client's half. */
     public enum Fault {
-        METHOD("A WebSocket begins with GET"),
-        BODY("A WebSocket begins without a body"),
+        METHOD("A WebSocket handshake must use GET"),
+        BODY("A WebSocket handshake must not have a body"),
         VERSION("Sec-WebSocket-Version is not 13"),
         KEY("Sec-WebSocket-Key is not one value of 16 bytes in base64");
 
@@ -151,7 +151,7 @@ public final class WebSocketHandshake {
             sha1.update(buffer, start, end - start);
             return Base64.getEncoder().encode(sha1.digest(MAGIC));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
+            throw new IllegalStateException("this Java runtime lacks SHA-1", e);
         }
     }
 }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code weir cert}: has only subcommands. */
 @Command(
         name = "cert",
-        description = "Makes certificates.",
+        description = "Creates certificates.",
         mixinStandardHelpOptions = true,
         subcommands = CertLocalCommand.class)
 public final class CertCommand implements Runnable {
@@ -18,6 +18,6 @@ public final class CertCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "say which: weir cert local");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: weir cert local");
     }
 }

@@ -118,14 +118,14 @@ public final class CertFolder {
         Optional<Credential> held = files.read();
         if (held.isPresent()) {
             if (held.get().leaf().getNotAfter().toInstant().isBefore(now.plus(LocalAuthority.LEAF_LIFE))) {
-                throw new IOException(
-                        files.chain() + " ends too soon to issue more; remove it and its key to make another");
+                throw new IOException(files.chain()
+                        + " expires too soon to issue certificates; remove it and its key to create a new CA");
             }
             return new LocalAuthority(held.get());
         }
         if (Files.exists(files.chain())) {
-            throw new IOException(files.chain() + " is there without its key " + files.key()
-                    + ": only where the key is can it issue; choose another --dir");
+            throw new IOException(files.chain() + " exists without its key " + files.key()
+                    + " and cannot issue certificates; choose another --dir");
         }
         LocalAuthority made =
                 LocalAuthority.create(name.equals(NODES) ? "Weir local cluster CA" : "Weir local CA", now);

@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "local",
         description = {
-            "Makes a certificate authority of your own (once) and certificates that it signs, for this machine.",
-            "What is there and good is kept: run it as often as you like."
+            "Creates a local certificate authority (once) and certificates signed by it, for this machine.",
+            "Existing valid files are kept, so the command can be repeated."
         },
         mixinStandardHelpOptions = true)
 final class CertLocalCommand implements Callable<Integer> {
@@ -36,7 +36,7 @@ final class CertLocalCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
     private CommandSpec spec;
 
-    @Option(names = "--dir", paramLabel = "FOLDER", description = "Where they are. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--dir", paramLabel = "FOLDER", description = "Output directory. Default: ${DEFAULT-VALUE}")
     private Path folder = Path.of("weir-certs");
 
     @Option(
@@ -46,13 +46,13 @@ final class CertLocalCommand implements Callable<Integer> {
             description = "More names or addresses for the certificate, besides localhost, 127.0.0.1 and ::1.")
     private List<String> hosts = new ArrayList<>();
 
-    @Option(names = "--client", paramLabel = "NAME", description = "A certificate for a client too.")
+    @Option(names = "--client", paramLabel = "NAME", description = "Also creates a client certificate.")
     private List<String> clients = new ArrayList<>();
 
     @Option(
             names = "--node",
             paramLabel = "NAME",
-            description = "A certificate for a node, for the traffic between nodes, from an authority of its own.")
+            description = "Creates a node certificate for cluster traffic, signed by a separate CA.")
     private List<String> nodes = new ArrayList<>();
 
     @Override
@@ -111,14 +111,14 @@ final class CertLocalCommand implements Callable<Integer> {
     private static String document(Leaf leaf) {
         return """
 
-               In the document:
+               In the configuration:
 
                  certificates:
                    - { name: local, chain: "file:%s", key: "file:%s" }
                  listeners:
                    - { name: secure, address: "127.0.0.1:8443", tls: { certificates: [local] } }
 
-               Clients trust it when they are told so; keep the authority's key to yourself:
+               Configure clients to trust the CA, and keep its key private:
 
                  curl --cacert %s https://localhost:8443/
                """

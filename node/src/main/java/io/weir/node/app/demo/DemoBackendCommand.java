@@ -10,10 +10,10 @@ import picocli.CommandLine.Option;
 /** {@code weir demo-backend}: one backend, until it is ended. */
 @Command(
         name = "demo-backend",
-        description = "A small backend that names itself in its answers.",
+        description = "Runs a small backend that includes its name in its responses.",
         mixinStandardHelpOptions = true)
 public final class DemoBackendCommand implements Callable<Integer> {
-    @Option(names = "--name", paramLabel = "NAME", description = "What it calls itself. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--name", paramLabel = "NAME", description = "The backend's name. Default: ${DEFAULT-VALUE}")
     private String name = "b1";
 
     @Option(names = "--address", paramLabel = "ADDRESS", description = "Default: ${DEFAULT-VALUE}")

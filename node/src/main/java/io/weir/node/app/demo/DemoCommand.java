@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** {@code weir demo}: starts everything, tells what to try, and stops everything. */
 @Command(
         name = "demo",
-        description = "A whole cluster on this machine, with backends to play with. Ctrl-C stops all of it.",
+        description = "Runs a cluster with sample backends on this machine. Ctrl-C stops all of it.",
         mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
     private static final int TOKEN_BYTES = 24;
@@ -29,7 +29,7 @@ public final class DemoCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
     private CommandSpec spec;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes, 1 to 9. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}")
     private int nodes = 3;
 
     @Option(
@@ -38,7 +38,7 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Node 1's data port; all others follow from it. Default: ${DEFAULT-VALUE}")
     private int basePort = DemoPlan.DEFAULT_BASE_PORT;
 
-    @Option(names = "--keep", description = "Keep the demo's folder (data, logs, document) when it ends.")
+    @Option(names = "--keep", description = "Keep the demo's folder (data, logs, configuration) on exit.")
     private boolean keep;
 
     @Override

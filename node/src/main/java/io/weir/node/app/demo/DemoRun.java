@@ -136,7 +136,7 @@ final class DemoRun implements AutoCloseable {
             for (Child child : children()) {
                 if (!child.isAlive() && !ending && gone.add(child)) {
                     System.out.println("weir: " + child.name() + " (pid " + child.pid() + ") has ended with status "
-                            + child.process().exitValue() + "; the others go on");
+                            + child.process().exitValue() + "; the others keep running");
                 }
             }
             Thread.sleep(LOOK_MILLIS);
@@ -210,13 +210,13 @@ final class DemoRun implements AutoCloseable {
                     "\nIts folder (weir.yaml, certs/, admin-token, NAME.log, NAME.pid) and the admin API's token:\n\n");
             text.append("  DEMO=").append(folder).append('\n');
             text.append("  TOKEN=").append(token).append('\n');
-            text.append("\nAll nodes are one gateway; ask any of them:\n\n");
+            text.append("\nAll nodes are one gateway; send requests to any of them:\n\n");
             line(text, "curl -s " + one + "/hello/you", "routing: the backends take turns");
             line(
                     text,
                     "curl -s --cacert $DEMO/certs/ca.pem https://localhost:" + plan.securePort(any) + "/hello/you",
-                    "the same over TLS, with a certificate authority of the demo's own");
-            line(text, "curl -si " + other + "/orders/v1/7", "a version that is deprecated, and says so");
+                    "the same over TLS, with the demo's certificate authority");
+            line(text, "curl -si " + other + "/orders/v1/7", "a deprecated version: see the response headers");
             line(
                     text,
                     "for i in 1 2 3 4 5 6 7; do curl -so /dev/null -w '%{http_code} ' " + one + "/limited/x; done",
@@ -225,11 +225,11 @@ final class DemoRun implements AutoCloseable {
             line(
                     text,
                     "kill -9 $(cat $DEMO/backend-b1.pid); curl -s " + one + "/hello/you",
-                    "a backend dies; nobody notices");
+                    "a backend dies; requests still succeed");
             line(
                     text,
                     "curl -s -H \"Authorization: Bearer $TOKEN\" 127.0.0.1:" + plan.adminPort(1) + "/v1/cluster",
-                    "who is a member, and what each knows");
+                    "the cluster members and their state");
             text.append("\nCtrl-C stops everything.\n");
             return text.toString();
         }

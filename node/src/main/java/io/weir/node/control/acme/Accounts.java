@@ -51,7 +51,7 @@ final class Accounts {
     Login login(Session session, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
         Optional<byte[]> kept = Waiting.on(vault.fetch(id(terms)));
         if (kept.isEmpty() && vault.isUnreadable(id(terms))) {
-            throw new OrderFailure("its account cannot be opened with the cluster secret of this node");
+            throw new OrderFailure("its account cannot be decrypted with the cluster secret of this node");
         }
         if (kept.isPresent()) {
             AccountRecord account = AccountRecord.parse(kept.get());
@@ -62,7 +62,7 @@ final class Accounts {
 
     /** The server does not know it any more: it gets a new one with the same key. */
     Login renew(Login lost, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
-        LOG.warn("{} does not know {} any more; a new account is made", terms.directory(), lost.getAccountLocation());
+        LOG.warn("{} no longer recognises {}; creating a new account", terms.directory(), lost.getAccountLocation());
         return create(lost.getSession(), terms, lost.getKeyPair());
     }
 
@@ -75,7 +75,7 @@ final class Accounts {
             bind(builder, bound);
         }
         String agreed =
-                session.getMetadata().getTermsOfService().map(Object::toString).orElse("(it names none)");
+                session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)");
         Login login = builder.createLogin(session);
         Waiting.on(vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
         LOG.info("ACME account {} was created; terms of service: {}", login.getAccountLocation(), agreed);
@@ -89,7 +89,7 @@ final class Accounts {
         } catch (IOException e) {
             throw new OrderFailure("external-account: " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            throw new OrderFailure("external-account: " + bound.secret() + " is no key in base64url");
+            throw new OrderFailure("external-account: " + bound.secret() + " is not a key in base64url");
         }
     }
 
@@ -128,7 +128,7 @@ final class Accounts {
         static AccountRecord parse(byte[] bytes) throws OrderFailure {
             try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
                 if (in.readByte() != VERSION) {
-                    throw new OrderFailure("its account is kept in a form that this version does not know");
+                    throw new OrderFailure("its account is stored in a format that this version does not support");
                 }
                 URL location = URI.create(in.readUTF()).toURL();
                 KeyFactory keys = KeyFactory.getInstance("EC");

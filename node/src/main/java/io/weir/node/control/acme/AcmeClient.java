@@ -139,8 +139,8 @@ final class AcmeClient {
             Status end = Polling.until(authorization, JUDGED, bound);
             if (end != Status.VALID) {
                 challenge.fetch();
-                String why = challenge.getError().map(OrderFailure::text).orElse("it says no more");
-                throw new OrderFailure("the server does not see that " + host + " leads here ("
+                String why = challenge.getError().map(OrderFailure::text).orElse("no reason given");
+                throw new OrderFailure("the server could not validate " + host + " ("
                         + terms.challenge().word() + ", " + end.name().toLowerCase(java.util.Locale.ROOT) + "): "
                         + why);
             }
@@ -149,11 +149,11 @@ final class AcmeClient {
 
     private static void require(Status status, Order order) throws OrderFailure {
         if (status == Status.INVALID) {
-            throw new OrderFailure("the server refuses the order: "
-                    + order.getError().map(OrderFailure::text).orElse("it says no more"));
+            throw new OrderFailure("the server rejected the order: "
+                    + order.getError().map(OrderFailure::text).orElse("no reason given"));
         }
         if (status != Status.READY && status != Status.VALID) {
-            throw new OrderFailure("the server takes too long: the order is still " + status);
+            throw new OrderFailure("the server timed out: the order is still " + status);
         }
     }
 
@@ -162,14 +162,14 @@ final class AcmeClient {
         CertificateNames names = CertificateNames.of(certificate.getCertificate());
         for (String host : terms.hosts()) {
             if (!names.covers(host)) {
-                throw new OrderFailure("the server issued one that does not cover " + host);
+                throw new OrderFailure("the issued certificate does not cover " + host);
             }
         }
         StringWriter chain = new StringWriter();
         try {
             certificate.writeCertificate(chain);
         } catch (IOException e) {
-            throw new IllegalStateException("a text can be written", e);
+            throw new IllegalStateException("writing to a string failed", e);
         }
         return new Issued(chain.toString(), Keys.pem(keys.getPrivate()));
     }

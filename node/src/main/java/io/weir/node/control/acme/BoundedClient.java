@@ -45,7 +45,7 @@ final class BoundedClient extends HttpClient {
         try {
             return answer.get(bound.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("no answer from " + request.uri() + " within " + bound.toMillis() + " ms", e);
+            throw new IOException("no response from " + request.uri() + " within " + bound.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException known ? known : new IOException(e.getCause());
         } finally {
@@ -55,7 +55,7 @@ final class BoundedClient extends HttpClient {
 
     @Override
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, HttpResponse.BodyHandler<T> handler) {
-        throw new UnsupportedOperationException("the library does not");
+        throw new UnsupportedOperationException("not used by the ACME library");
     }
 
     @Override
@@ -63,7 +63,7 @@ final class BoundedClient extends HttpClient {
             HttpRequest request,
             HttpResponse.BodyHandler<T> handler,
             HttpResponse.PushPromiseHandler<T> pushPromiseHandler) {
-        throw new UnsupportedOperationException("the library does not");
+        throw new UnsupportedOperationException("not used by the ACME library");
     }
 
     @Override
@@ -147,7 +147,7 @@ final class BoundedClient extends HttpClient {
             } else if (subscription != null) {
                 subscription.cancel();
                 parts.clear();
-                body.completeExceptionally(new IOException("the answer has more than " + MAX_BYTES + " bytes"));
+                body.completeExceptionally(new IOException("the response has more than " + MAX_BYTES + " bytes"));
             }
         }
 

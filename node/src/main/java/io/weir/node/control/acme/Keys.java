@@ -26,7 +26,7 @@ final class Keys {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java makes no EC keys", e);
+            throw new IllegalStateException("this Java runtime cannot generate EC keys", e);
         }
     }
 
@@ -36,7 +36,7 @@ final class Keys {
             generator.initialize(RSA_BITS);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java makes no RSA keys", e);
+            throw new IllegalStateException("this Java runtime cannot generate RSA keys", e);
         }
     }
 

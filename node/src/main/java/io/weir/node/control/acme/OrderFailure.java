@@ -28,19 +28,19 @@ final class OrderFailure extends Exception {
         if (e instanceof AcmeNetworkException) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             String what = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
-            return new OrderFailure("the server cannot be asked: " + what);
+            return new OrderFailure("the server cannot be reached: " + what);
         }
         if (e instanceof AcmeServerException refused) {
             Optional<Instant> after =
                     e instanceof AcmeRateLimitedException limited ? limited.getRetryAfter() : Optional.empty();
-            return new OrderFailure("the server refuses: " + text(refused.getProblem()), after);
+            return new OrderFailure("the server rejected the request: " + text(refused.getProblem()), after);
         }
         return nonsense(e);
     }
 
     /** Not what the protocol says. */
     static OrderFailure nonsense(Exception e) {
-        return new OrderFailure("the server's answer makes no sense: " + e.getMessage());
+        return new OrderFailure("the server's response is invalid: " + e.getMessage());
     }
 
     /** The problem and those that it consists of. */

@@ -67,7 +67,7 @@ final class OrderRun {
             OrderCourse course = courses.fetch(name);
             Waiting.on(kept.refresh(Origin.ACME, name));
             if (kept.isUnreadable(Origin.ACME, name)) {
-                throw new OrderFailure("what is kept of it cannot be opened with the cluster secret of this node");
+                throw new OrderFailure("its stored data cannot be decrypted with the cluster secret of this node");
             }
             if (due(course, terms, kept.get(Origin.ACME, name)).isAfter(clock.instant())) {
                 return Outcome.NOT_DUE;
@@ -76,7 +76,7 @@ final class OrderRun {
         } catch (OrderFailure e) {
             LOG.warn("certificate {}: cannot be ordered now: {}", name, e.reason());
         } catch (UnusableCertificate e) {
-            LOG.error("certificate {}: what is kept of it cannot be used: {}", name, e.reason());
+            LOG.error("certificate {}: its stored data cannot be used: {}", name, e.reason());
         }
         return Outcome.NOT_TRIED;
     }
@@ -124,7 +124,7 @@ final class OrderRun {
                     Validity.of(kept.get(Origin.ACME, name).orElseThrow().chain());
             courses.put(name, begun.succeeded(OrderTerms.of(terms), clock.instant(), validity));
             LOG.info(
-                    "certificate {}: issued, good until {}; it is renewed from {} on",
+                    "certificate {}: issued, valid until {}; renewal starts at {}",
                     name,
                     validity.until(),
                     validity.renewal());
@@ -132,7 +132,7 @@ final class OrderRun {
         } catch (OrderFailure e) {
             return failed(name, begun.failed(clock.instant(), e.reason(), e.retryAfter(), jitter.getAsDouble()));
         } catch (UnusableCertificate e) {
-            String why = "the one that the server issued cannot be used: " + e.reason();
+            String why = "the issued certificate cannot be used: " + e.reason();
             return failed(name, begun.failed(clock.instant(), why, Optional.empty(), jitter.getAsDouble()));
         } catch (RuntimeException e) {
             LOG.error("certificate {}: ordering it failed unexpectedly", name, e);
@@ -151,7 +151,7 @@ final class OrderRun {
         try {
             courses.put(name, course);
         } catch (OrderFailure e) {
-            LOG.warn("certificate {}: the failure could not be noted: {}", name, e.reason());
+            LOG.warn("certificate {}: the failure could not be recorded: {}", name, e.reason());
         }
         return Outcome.FAILED;
     }

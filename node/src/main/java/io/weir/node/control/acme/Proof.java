@@ -55,7 +55,7 @@ record Proof(Challenge challenge, Runnable closing) implements AutoCloseable {
                     name, Keys.pem("CERTIFICATE", certificate.getEncoded()), Keys.pem(keys.getPrivate())));
             return new Proof(tls, () -> challenges.closeTls(name));
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("a certificate that was made can be written", e);
+            throw new IllegalStateException("a generated certificate cannot be encoded", e);
         }
     }
 

@@ -17,10 +17,10 @@ final class Waiting {
         try {
             return stage.toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new OrderFailure("the other nodes do not answer");
+            throw new OrderFailure("the other nodes do not reply");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof NotReplicated) {
-                throw new OrderFailure("most of the other nodes do not answer");
+                throw new OrderFailure("most of the other nodes do not reply");
             }
             throw new IllegalStateException(e.getCause());
         }

@@ -33,7 +33,7 @@ public final class AuditCheck {
         }
         int broken = AuditLine.firstBroken(lines);
         if (broken >= 0) {
-            out.println(places.get(broken) + ": is not as it was written, or what was before it is missing");
+            out.println(places.get(broken) + ": was modified, or earlier entries are missing");
             return false;
         }
         Optional<Entry> first = lines.isEmpty() ? Optional.empty() : AuditLine.read(lines.get(0));

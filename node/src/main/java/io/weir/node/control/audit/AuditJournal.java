@@ -48,7 +48,7 @@ final class AuditJournal {
         List<String> lines = Files.exists(file) ? Files.readAllLines(file, StandardCharsets.UTF_8) : List.of();
         int broken = AuditLine.firstBroken(lines);
         if (broken >= 0) {
-            LOG.error("{}: line {} is not as it was written, or lines before it are missing", file, broken + 1);
+            LOG.error("{}: line {} was modified, or lines before it are missing", file, broken + 1);
         }
         String last = lastHash(lines).or(() -> lastHash(aside(file, 1))).orElse(AuditLine.NOTHING);
         FileChannel channel = append(file);

@@ -28,7 +28,7 @@ final class AuditLine {
             String body = text.substring(0, text.length() - 1);
             return body + HASH + Sha256.hex(body) + "\"}";
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("records of values are always JSON", e);
+            throw new IllegalStateException("a record cannot be serialized as JSON", e);
         }
     }
 

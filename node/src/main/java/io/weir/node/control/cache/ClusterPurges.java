@@ -69,7 +69,7 @@ public final class ClusterPurges implements PurgeDesk {
             }
             PurgeText purge = PurgeText.parse(text);
             if (purge == null) {
-                LOG.error("The purge {} is of a kind that this version does not know: everything is purged", id);
+                LOG.error("The purge {} is of a kind that this version does not support: everything is purged", id);
                 caches.purge(id, new Purge(Purge.Kind.ALL, ""));
             } else {
                 known.put(id, purge.at());

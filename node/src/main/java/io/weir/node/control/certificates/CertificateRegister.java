@@ -84,7 +84,7 @@ public final class CertificateRegister implements CertificateDesk {
         try {
             Optional<StoredCertificate> stored = kept.stored(Origin.UPLOADED, name);
             Optional<CertificateMaterial> material = kept.get(Origin.UPLOADED, name);
-            String problem = material.isEmpty() ? "it cannot be opened with the cluster secret of this node" : "";
+            String problem = material.isEmpty() ? "it cannot be decrypted with the cluster secret of this node" : "";
             return new Status(
                     name,
                     word,
@@ -114,7 +114,7 @@ public final class CertificateRegister implements CertificateDesk {
         Optional<Certificate> other =
                 declared(name).filter(one -> !(one.source() instanceof Certificate.Source.Uploaded));
         if (other.isPresent()) {
-            return done(new Outcome.InUse("certificate " + name + " of the live document is from "
+            return done(new Outcome.InUse("certificate " + name + " of the live configuration is from "
                     + word(other.get().source()) + ", not uploaded"));
         }
         return CompletableFuture.supplyAsync(() -> keep(name, chain, key, ocsp), blocking)
@@ -141,7 +141,7 @@ public final class CertificateRegister implements CertificateDesk {
         if (declared(name)
                 .filter(one -> one.source() instanceof Certificate.Source.Uploaded)
                 .isPresent()) {
-            return done(new Outcome.InUse("certificate " + name + " is one of the live document"));
+            return done(new Outcome.InUse("certificate " + name + " is used by the live configuration"));
         }
         if (!kept.names(Origin.UPLOADED).contains(name)) {
             return done(new Outcome.Unknown());
@@ -157,7 +157,7 @@ public final class CertificateRegister implements CertificateDesk {
             return done(new Outcome.Unknown());
         }
         if (!(declared.get().source() instanceof Certificate.Source.Acme)) {
-            return done(new Outcome.InUse("certificate " + name + " of the live document is from "
+            return done(new Outcome.InUse("certificate " + name + " of the live configuration is from "
                     + word(declared.get().source()) + ", not ordered"));
         }
         LOG.info("certificate {}: requested again", name);

@@ -63,7 +63,7 @@ final class CertificateSources {
         String name = certificate.name();
         boolean ordered = certificate.source() instanceof Certificate.Source.Acme;
         if (ordered && !kept.isPossible()) {
-            throw new UnusableCertificate("ACME needs a secret to keep keys with. " + Sealing.HOW);
+            throw new UnusableCertificate("ACME requires a cluster secret to encrypt its keys. " + Sealing.HOW);
         }
         if (!decided && certificate.source() instanceof Certificate.Source.Acme acme) {
             files.require(acme);
@@ -74,8 +74,8 @@ final class CertificateSources {
             return kept(certificate, stored.get(), decided || ordered);
         }
         if (kept.isUnreadable(origin, name)) {
-            throw new UnusableCertificate("what the cluster keeps of it cannot be opened on this node; its"
-                    + " weir.cluster.secret-file is not that of the other nodes");
+            throw new UnusableCertificate(
+                    "its stored data cannot be decrypted on this node; weir.cluster.secret-file must be the same on all nodes");
         }
         if (!ordered) {
             throw new UnusableCertificate("it was not uploaded (PUT /v1/certificates/" + name + " first)");
@@ -98,7 +98,7 @@ final class CertificateSources {
             kept.refresh(origin, name).toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UnusableCertificate("the node is ending");
+            throw new UnusableCertificate("the node is shutting down");
         } catch (java.util.concurrent.ExecutionException | TimeoutException | CompletionException e) {
             // What this node has by itself decides.
             LOG.warn("certificate {}: other nodes did not reply whether they have a newer one", name);

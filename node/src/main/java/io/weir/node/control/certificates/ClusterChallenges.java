@@ -144,7 +144,7 @@ public final class ClusterChallenges implements Challenges {
             Open found = answer == null ? null : read(key, Instant.ofEpochMilli(until(text)), answer);
             if (found == null) {
                 LOG.error(
-                        "an ACME challenge cannot be opened on this node; is weir.cluster.secret-file the same on all?");
+                        "an ACME challenge cannot be decrypted on this node; is weir.cluster.secret-file the same on all?");
             } else {
                 next.put(key, found);
             }

@@ -30,7 +30,8 @@ public final class ExpiryLog {
         logged = step;
         switch (step) {
             case FINE -> {}
-            case EXPIRED -> log.error("certificate {} has expired at {}; clients refuse it", name, end);
+            case EXPIRED ->
+                log.error("certificate {} has expired at {}; clients reject it until it is replaced", name, end);
             default ->
                 log.warn("certificate {} expires at {}, in {} days", name, end, (long) Expiry.daysLeft(end, now));
         }

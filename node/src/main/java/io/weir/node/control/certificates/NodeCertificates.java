@@ -221,7 +221,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             String name = held.declared().name();
             try {
                 if (kept.isUnreadable(origin, name)) {
-                    throw new UnusableCertificate("it cannot be opened with the cluster secret of this node");
+                    throw new UnusableCertificate("it cannot be decrypted with the cluster secret of this node");
                 }
                 Optional<Instant> since = kept.since(origin, name);
                 if (since.isPresent()
@@ -301,7 +301,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                                     problem));
                 }
             } catch (UnusableCertificate e) {
-                throw new IllegalStateException("it was read before", e);
+                throw new IllegalStateException("a validated certificate cannot be parsed", e);
             }
         }
     }

@@ -59,7 +59,7 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
             }
         } catch (IOException | CertificateException | RuntimeException e) {
             // The parser's own message may quote the text, which may be a key.
-            throw new UnusableCertificate(what + " is not PEM that can be read");
+            throw new UnusableCertificate(what + " is not valid PEM");
         }
         if (certificates.size() > MAX_CERTIFICATES) {
             throw new UnusableCertificate(what + " has more than " + MAX_CERTIFICATES + " certificates");

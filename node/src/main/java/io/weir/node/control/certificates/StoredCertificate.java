@@ -46,7 +46,7 @@ record StoredCertificate(byte[] chain, byte[] key, byte[] ocsp, Instant since) {
     static StoredCertificate parse(byte[] bytes) throws UnusableCertificate {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             if (in.readByte() != VERSION) {
-                throw new UnusableCertificate("it is kept in a form that this version does not know");
+                throw new UnusableCertificate("it is stored in a format that this version does not support");
             }
             Instant since = Instant.ofEpochMilli(in.readLong());
             return new StoredCertificate(part(in), part(in), part(in), since);

@@ -173,7 +173,7 @@ final class AgentWork {
 
     private static String checked(byte[] text, String hash) {
         if (!Sha256.hex(text).equals(hash)) {
-            throw new IllegalStateException("the document arrived damaged");
+            throw new IllegalStateException("the configuration was corrupted in transit");
         }
         return new String(text, StandardCharsets.UTF_8);
     }

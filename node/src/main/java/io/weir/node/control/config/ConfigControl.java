@@ -182,7 +182,7 @@ public final class ConfigControl implements ConfigDesk {
                             .thenApplyAsync(done -> outcome(done, hash, before, document), blocking)
                             .exceptionally(error -> new Outcome.Unknown(
                                     before.revision(),
-                                    "the node that writes the configuration has not answered in time"));
+                                    "the node that writes the configuration has not replied in time"));
                 });
     }
 

@@ -145,7 +145,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         while (ledger.recovered() && running.isEmpty() && proposals.first().isPresent()) {
             Waiting first = proposals.first().get();
             Optional<Decided> atOnce = System.nanoTime() - first.endNanos() > 0
-                    ? Optional.of(Proposals.unavailable(ledger.live(), "", "its turn did not come in time"))
+                    ? Optional.of(Proposals.unavailable(ledger.live(), "", "the change timed out in the queue"))
                     : Proposals.withoutRound(first.propose(), ledger.live()).or(() -> hindrance(first));
             if (atOnce.isPresent()) {
                 proposals.answerFirst(atOnce.get());

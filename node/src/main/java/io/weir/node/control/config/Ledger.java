@@ -109,17 +109,16 @@ final class Ledger {
             case KEEP -> Optional.of(keep(report, epoch));
             case CATCH_UP -> catchUp(epoch, reachable);
             case ADOPT -> {
-                LOG.warn(
-                        "Takes revision {}, which node {} brings", report.live().number(), report.node());
+                LOG.warn("Adopting revision {} from node {}", report.live().number(), report.node());
                 live = report.live();
                 yield Optional.of(keep(report, epoch));
             }
             case CONFLICT -> {
                 if (reported.add(report.live())) {
                     LOG.warn(
-                            "{} had changes that this cluster does not know: revision {}, made by {} at {}, was live"
-                                    + " there. Revision {} takes its place. GET /v1/config/revisions on {} lists what it"
-                                    + " had, to be sent again where it is wanted",
+                            "{} had changes that this cluster does not have: revision {}, made by {} at {}, was live there. "
+                                    + "Revision {} replaces it. GET /v1/config/revisions on {} lists its revisions; submit one again "
+                                    + "if you need it",
                             report.node(),
                             report.live().number(),
                             report.live().author(),

@@ -108,7 +108,7 @@ final class RevisionStore {
         try {
             return Optional.of(read(file));
         } catch (IOException e) {
-            LOG.warn("{} cannot be read and is left out", file);
+            LOG.warn("{} cannot be read and is skipped", file);
             return Optional.empty();
         }
     }
@@ -135,7 +135,7 @@ final class RevisionStore {
             deleteOld();
         } catch (IOException e) {
             // The revision is durable: a commit that says otherwise would be worse than a file too many.
-            LOG.warn("Old revisions stay on disk: {}", e.toString());
+            LOG.warn("Old revisions could not be deleted: {}", e.toString());
         }
     }
 
@@ -220,7 +220,7 @@ final class RevisionStore {
                 || !Sha256.hex(ByteBuffer.wrap(bytes, from, bytes.length - from))
                         .equals(new String(bytes, 0, HASH_CHARACTERS, StandardCharsets.ISO_8859_1))) {
             throw new IOException(file + " is damaged; remove " + file.getParent()
-                    + " to let this node fetch the document from the cluster again");
+                    + " to let this node fetch the configuration from the cluster again");
         }
         return new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
     }

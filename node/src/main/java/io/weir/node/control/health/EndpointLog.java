@@ -57,7 +57,7 @@ final class EndpointLog {
                         .add(names.apply(reason.member()));
             }
         }
-        return (probed ? " is down: " : " is avoided for a while: ")
+        return (probed ? " is down: " : " is temporarily ejected: ")
                 + observers.entrySet().stream()
                         .map(seen -> seen.getKey() + " (seen by " + String.join(", ", seen.getValue()) + ")")
                         .collect(Collectors.joining("; "));

@@ -112,10 +112,12 @@ public final class AbsenceWatch {
 
     private void logReturn(boolean alone, long nowNanos) {
         LOG.info(
-                "this node was without a turn for {} ms; after {} ms more {}",
+                "this node was paused for {} ms; after {} ms more {}",
                 awayMillis,
                 (nowNanos - wokeNanos) / 1_000_000,
-                alone ? "it goes on with what it knew, since it reaches no majority" : "it knows what has changed");
+                alone
+                        ? "it continues with its previous state, since it cannot reach a majority"
+                        : "it has caught up with the cluster");
     }
 
     /** @param alone there is nobody who could tell: what the node knows is all there is */

@@ -177,7 +177,7 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
             verifier.initVerify(certificate.getPublicKey());
             verifier.update(SAMPLE);
             if (!verifier.verify(signer.sign())) {
-                throw new InvalidKeyException("the key is not the certificate's");
+                throw new InvalidKeyException("the key does not match the certificate");
             }
         }
     }

@@ -158,7 +158,7 @@ public final class ClusterTls implements SSLEngineProvider {
             if (peer[0] instanceof X509Certificate leaf && held.credential.sharesNameWith(leaf)) {
                 return Option.empty();
             }
-            return Option.apply(new SSLException("the other's certificate shares no name with this node's: "
+            return Option.apply(new SSLException("the peer's certificate shares no name with this node's: "
                     + ((X509Certificate) peer[0]).getSubjectX500Principal()));
         } catch (SSLPeerUnverifiedException e) {
             return Option.apply(e);

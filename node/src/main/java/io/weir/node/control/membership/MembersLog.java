@@ -74,8 +74,7 @@ final class MembersLog {
                     .map(MembersLog::told)
                     .toList();
             warn.accept(self + " cannot reach a majority of the cluster (missing: " + String.join(", ", missing)
-                    + "): it goes on serving with the configuration that it has, and refuses changes until"
-                    + " they are back");
+                    + "): it keeps serving its current configuration and rejects changes until they are back");
         } else if (!now && isolated) {
             info.accept(self + " reaches a majority of the cluster again");
         }

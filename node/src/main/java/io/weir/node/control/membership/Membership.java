@@ -251,7 +251,7 @@ public final class Membership {
 
         @Override
         public String toString() {
-            return "the node was asked to end";
+            return "the node was asked to stop";
         }
     }
 }

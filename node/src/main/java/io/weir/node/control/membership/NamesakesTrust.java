@@ -31,7 +31,7 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
                 return new TrustManager[] {new NamesakesTrust(chains, names)};
             }
         }
-        throw new IllegalStateException("nobody judges certificates");
+        throw new IllegalStateException("no X.509 trust manager is available");
     }
 
     /** One of the checks of {@link #chains}. */
@@ -45,7 +45,7 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
             requireName(chain);
         } catch (CertificateException e) {
             LOG.warn(
-                    "connection between nodes rejected: the other's certificate {} (names: {}) {}",
+                    "connection between nodes rejected: the peer's certificate {} (names: {}) {}",
                     chain[0].getSubjectX500Principal(),
                     String.join(", ", new TreeSet<>(ClusterCredential.names(chain[0]))),
                     reason(e));
@@ -61,7 +61,7 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
 
     private void requireName(X509Certificate[] chain) throws CertificateException {
         if (Collections.disjoint(names, ClusterCredential.names(chain[0]))) {
-            throw new CertificateException("the other's certificate shares no name with this node's");
+            throw new CertificateException("the peer's certificate shares no name with this node's");
         }
     }
 

@@ -64,7 +64,8 @@ public final class ClusterRevocations implements RevocationDesk {
             } else {
                 board.remove(id);
                 if (!text.isEmpty()) {
-                    LOG.error("The revocation {} is of a kind that this version does not know; it has no effect", id);
+                    LOG.error(
+                            "The revocation {} is of a kind that this version does not support; it has no effect", id);
                 }
             }
         });

@@ -65,8 +65,8 @@ public final class ClusterSecret implements Sealing {
             }
             byte[] secret = decode(text);
             if (secret == null || secrets.size() == MAX_SECRETS) {
-                throw new IOException(
-                        "weir.cluster.secret-file: line " + number + " of " + file + " is not expected: " + EXPECTED);
+                throw new IOException("weir.cluster.secret-file: line " + number + " of " + file
+                        + " is invalid; expected " + EXPECTED);
             }
             secrets.add(new Secret(secret));
         }
@@ -108,7 +108,7 @@ public final class ClusterSecret implements Sealing {
                     .put(sealed)
                     .array();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has AES-GCM", e);
+            throw new IllegalStateException("this Java runtime lacks AES-GCM", e);
         }
     }
 

@@ -100,14 +100,14 @@ public final class ClusterTicketKeys implements TicketKeys {
             if (now.startsWith(SEALED)) {
                 byte[] content = sealing.open(PURPOSE, "", Base64.getDecoder().decode(now.substring(SEALED.length())));
                 if (content == null) {
-                    LOG.error("The ticket keys of the other nodes cannot be opened; this node has its own."
-                            + " Is weir.cluster.secret-file the same on all nodes?");
+                    LOG.error("The ticket keys of the other nodes cannot be decrypted; this node has its own. Is "
+                            + "weir.cluster.secret-file the same on all nodes?");
                 }
                 return content == null ? null : TicketRing.parse(new String(content, StandardCharsets.US_ASCII));
             }
             return now.startsWith(PLAIN) ? TicketRing.parse(now.substring(PLAIN.length())) : TicketRing.EMPTY;
         } catch (IllegalArgumentException e) {
-            LOG.error("The ticket keys of the other nodes are of a form that this version does not know");
+            LOG.error("The ticket keys of the other nodes have a format that this version does not support");
             return null;
         }
     }

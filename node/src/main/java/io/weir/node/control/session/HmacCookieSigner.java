@@ -84,7 +84,7 @@ final class HmacCookieSigner implements CookieSigner {
             mac.update((byte) '\n');
             return mac.doFinal(named.getBytes(StandardCharsets.US_ASCII));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+            throw new IllegalStateException("this Java runtime lacks " + ALGORITHM, e);
         }
     }
 

@@ -63,7 +63,7 @@ final class SessionFile {
         if (Files.exists(file)) {
             try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
                 if (in.readInt() != FORMAT) {
-                    throw new IOException("another format");
+                    throw new IOException("unsupported format");
                 }
                 byte[] there = in.readNBytes(SALT_BYTES);
                 for (int left = in.readInt(); left > 0; left--) {

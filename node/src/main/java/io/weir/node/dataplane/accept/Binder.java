@@ -75,7 +75,7 @@ final class Binder {
         InetSocketAddress address = new InetSocketAddress(listener.address().host(), port == 0 ? 0 : port + portOffset);
         if (address.isUnresolved()) {
             throw new StagingException("listener " + listener.name() + ": the host "
-                    + listener.address().host() + " is not known");
+                    + listener.address().host() + " cannot be resolved");
         }
         if (port + portOffset > 65535) {
             throw new StagingException("listener " + listener.name() + ": port " + port + " with the offset "

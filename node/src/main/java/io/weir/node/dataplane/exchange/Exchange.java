@@ -456,7 +456,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             forwarding.tunnel().refuse();
         } else if (phase == Phase.RESPOND) {
             forwarding.abandon();
-            cutOff(GrpcCode.UNAUTHENTICATED, "The credential is no longer good");
+            cutOff(GrpcCode.UNAUTHENTICATED, "The credential is no longer valid");
         } else if (phase == Phase.CONNECT || phase == Phase.FORWARD) {
             forwarding.abandon();
             answerProblem(Problems.UNAUTHENTICATED);

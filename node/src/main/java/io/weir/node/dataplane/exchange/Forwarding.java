@@ -347,7 +347,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     Tunnel tunnel() {
         Tunnel known = tunnel;
         if (known == null) {
-            throw new IllegalStateException("the exchange is no tunnel");
+            throw new IllegalStateException("the exchange is not a tunnel");
         }
         return known;
     }

@@ -11,7 +11,7 @@ final class Problems {
     static final Problem METHOD_NOT_ALLOWED = Problem.of(405, "method-not-allowed", "Method not allowed");
     static final Problem HEAD_TIMEOUT = Problem.of(408, "request-timeout", "Request timeout");
     static final Problem BAD_GRPC_TIMEOUT = Problem.of(400, "bad-request", "The request is malformed")
-            .withDetail("grpc-timeout is no time: up to eight digits and a unit");
+            .withDetail("grpc-timeout is invalid: expected up to eight digits and a unit");
     static final Problem BODY_TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");
     static final Problem TOO_MANY_BODIES = Problem.of(503, "overloaded", "Too many request bodies in transit");
     static final Problem BAD_BODY = Problem.of(400, "bad-request", "The request is malformed")
@@ -21,11 +21,11 @@ final class Problems {
             Problem.of(502, "websocket-unsupported", "The upstream does not support WebSockets over HTTP/2");
     static final Problem WEBSOCKET_VERSION = Problem.of(426, "websocket-version", "Unsupported WebSocket version");
     static final Problem UNAUTHENTICATED = Problem.of(401, "unauthenticated", "Authentication required");
-    static final Problem MISDIRECTED = Problem.of(
-            421, "misdirected-request", "The connection's certificate does not cover the host that is asked for");
+    static final Problem MISDIRECTED =
+            Problem.of(421, "misdirected-request", "The connection's certificate does not cover the requested host");
     static final Problem BAD_EXPECTATION = Problem.of(417, "expectation-failed", "Unsupported expectation");
     static final Problem HTTP2_ONLY = Problem.of(505, "unsupported-version", "HTTP version not supported")
-            .withDetail("Only HTTP/2 is spoken here");
+            .withDetail("This listener supports only HTTP/2");
     static final Problem INTERNAL = Problem.of(500, "internal-error", "Internal error");
     static final Problem TOO_MANY_CONNECTIONS = Problem.of(503, "too-many-connections", "Too many connections");
     static final Problem NO_ENDPOINT = Problem.of(503, "no-endpoint", "No healthy upstream endpoint");
@@ -41,7 +41,7 @@ final class Problems {
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many requests are waiting for the upstream");
     private static final Problem REFUSED = Problem.of(503, "backend-refused", "The upstream refused the request");
     private static final Problem TOO_LARGE =
-            HeadFault.TOO_LARGE.problem().withDetail("The backend takes no head that is so large");
+            HeadFault.TOO_LARGE.problem().withDetail("The request headers exceed the upstream's limit");
     private static final Problem CONNECTION_LOST =
             Problem.of(502, "connection-lost", "The upstream closed the connection before its response");
     private static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "Invalid upstream response");

@@ -49,7 +49,7 @@ final class RelocatedHead {
         ParsedResponse changed = new ParsedResponse();
         byte[] bytes = out.toByteArray();
         if (changed.parse(bytes, bytes.length) <= 0) {
-            throw new IllegalStateException("a head with another address is one");
+            throw new IllegalStateException("the relocated request head cannot be parsed");
         }
         return changed;
     }

@@ -67,7 +67,7 @@ final class Serving {
     private void start(byte[] lines, long from, long length) {
         if (head.parse(lines, lines.length) <= 0) {
             clear();
-            throw new IllegalStateException("what was stored is no head: " + head.fault());
+            throw new IllegalStateException("the stored response head is invalid: " + head.fault());
         }
         active = true;
         exchange.record.status = head.status();
@@ -137,11 +137,11 @@ final class Serving {
     private void awaitMore() {
         LiveAnswer.Body source = arriving;
         if (source == null) {
-            throw new IllegalStateException("all of it is there");
+            throw new IllegalStateException("the body is already complete");
         }
         if (source.isCut() && !source.from(position, 1).hasRemaining() && !source.findRest(exchange)) {
             clear();
-            exchange.cutOff(GrpcCode.UNAVAILABLE, "The answer was cut off");
+            exchange.cutOff(GrpcCode.UNAVAILABLE, "The response was truncated");
             return;
         }
         long waiting = ++round;
@@ -168,7 +168,7 @@ final class Serving {
                 return Unpooled.wrappedBuffer(bytes);
             }
             if (!body.retain()) {
-                throw new IllegalStateException("a body that is gone is sent");
+                throw new IllegalStateException("the body was already released");
             }
             return new HeldBytes(body, bytes);
         }

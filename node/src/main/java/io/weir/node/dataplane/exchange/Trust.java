@@ -28,7 +28,7 @@ public final class Trust {
         try {
             return InetAddress.getByName(address).getAddress();
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("not an address in figures: " + address, e);
+            throw new IllegalArgumentException("not an IP address literal: " + address, e);
         }
     }
 

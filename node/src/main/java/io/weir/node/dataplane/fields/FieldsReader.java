@@ -100,9 +100,9 @@ public final class FieldsReader extends DefaultHttp2Headers {
         int from = value.arrayOffset();
         int to = from + value.length();
         if (!isValue(bytes, from, to)) {
-            fault = "a value has what no value may have";
+            fault = "a header value has an invalid character";
         } else if (!name.isEmpty() && name.byteAt(0) == ':') {
-            fault = usual ? "a pseudo-field stands behind a field" : pseudo.take(name, value);
+            fault = usual ? "a pseudo-header follows a regular header" : pseudo.take(name, value);
         } else {
             usual = true;
             usual(name, value);
@@ -141,7 +141,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
                 line(name, value);
             }
             case HOST -> {
-                fault = host == null ? null : "there are two Host fields";
+                fault = host == null ? null : "there are two Host headers";
                 host = value;
             }
             case COOKIE -> cookie(value);
@@ -154,11 +154,11 @@ public final class FieldsReader extends DefaultHttp2Headers {
                 if (Special.TRAILERS.contentEqualsIgnoreCase(value)) {
                     line(name, value);
                 } else {
-                    fault = "TE says more than trailers";
+                    fault = "TE has a value other than trailers";
                 }
             }
-            case OF_CONNECTIONS -> fault = "a field is one of connections";
-            case MALFORMED -> fault = "a name is none, or not in lower case";
+            case OF_CONNECTIONS -> fault = "a connection-specific header is present";
+            case MALFORMED -> fault = "a header name is invalid or not in lower case";
         }
     }
 
@@ -271,7 +271,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
     /** Lines, each with CR LF; null when they are malformed, see {@link #fault}, or more than trailers may be. */
     public byte @Nullable [] trailers() {
         if (fault != null || pseudo.any()) {
-            fault = fault == null ? "a pseudo-field stands among trailers" : fault;
+            fault = fault == null ? "the trailers contain a pseudo-header" : fault;
             return null;
         }
         if (host != null || cookies.length() > 0 || lines.length() > MAX_TRAILERS || !allAreTrailers()) {

@@ -40,7 +40,7 @@ final class Pseudo {
 
     static AsciiString known(@Nullable AsciiString value) {
         if (value == null) {
-            throw new IllegalStateException("a pseudo-field is missing");
+            throw new IllegalStateException("a pseudo-header is missing");
         }
         return value;
     }
@@ -83,10 +83,10 @@ final class Pseudo {
                 status = value;
             }
             default -> {
-                return "a pseudo-field is unknown";
+                return "a pseudo-header is unknown";
             }
         }
-        return before == null ? null : "a pseudo-field is there twice";
+        return before == null ? null : "a pseudo-header appears twice";
     }
 
     /** @param host the value of the {@code Host} field, or null */
@@ -99,10 +99,10 @@ final class Pseudo {
             return "a request has a status";
         }
         if (authority != null && (authority.isEmpty() || !isVisible(authority) || authority.indexOf("@") >= 0)) {
-            return "the authority is none, or names a user";
+            return "the authority is invalid or contains user information";
         }
         if (host != null && !isVisible(host)) {
-            return "Host is none";
+            return "Host is invalid";
         }
         if (authority != null && host != null && !authority.contentEqualsIgnoreCase(host)) {
             return "the authority and Host differ";
@@ -112,12 +112,12 @@ final class Pseudo {
     }
 
     private @Nullable String faultOfConnect() {
-        return scheme != null || path != null || authority == null ? "CONNECT has an authority and no more" : null;
+        return scheme != null || path != null || authority == null ? "CONNECT must have only an authority" : null;
     }
 
     private @Nullable String faultOfTarget() {
         if (protocol != null && !CONNECT.contentEquals(known(method))) {
-            return "only CONNECT asks for a protocol";
+            return "only CONNECT may have :protocol";
         }
         if (scheme == null || !HTTP.contentEquals(scheme) && !HTTPS.contentEquals(scheme)) {
             return "the scheme is neither http nor https";
@@ -133,14 +133,14 @@ final class Pseudo {
     @Nullable
     String faultOfAnswer() {
         if (ofRequests()) {
-            return "an answer has pseudo-fields of requests";
+            return "a response has request pseudo-headers";
         }
         if (status == null || status.length() != 3 || status.byteAt(0) < '1' || status.byteAt(0) > '5') {
             return "there is no status";
         }
         boolean digits = isDigit(status.byteAt(1)) && isDigit(status.byteAt(2));
         boolean switching = status.byteAt(0) == '1' && status.byteAt(1) == '0' && status.byteAt(2) == '1';
-        return !digits || switching ? "the status is none of HTTP/2" : null;
+        return !digits || switching ? "the status is not valid in HTTP/2" : null;
     }
 
     private static boolean isDigit(byte b) {

@@ -21,7 +21,7 @@ public final class Urgency {
     public static void checkSetting(Http2Settings settings) throws Http2Exception {
         Long said = settings.get(NO_RFC7540_PRIORITIES);
         if (said != null && said > 1) {
-            throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "NO_RFC7540_PRIORITIES is 0 or 1");
+            throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "NO_RFC7540_PRIORITIES must be 0 or 1");
         }
     }
 

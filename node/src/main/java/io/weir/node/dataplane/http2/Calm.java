@@ -35,7 +35,7 @@ final class Calm {
         long now = System.nanoTime();
         for (int i = 0; i < cost; i++) {
             if (!NOISE.admits(noise, now)) {
-                throw Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many frames that bring nothing");
+                throw Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many frames without progress");
             }
             noise = NOISE.after(noise, now);
         }

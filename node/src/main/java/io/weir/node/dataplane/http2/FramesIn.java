@@ -129,8 +129,7 @@ final class FramesIn extends Http2EventAdapter {
         }
         int prioritised = payload.getInt(payload.readerIndex()) & Integer.MAX_VALUE;
         if (id != 0 || (prioritised & 1) == 0) {
-            throw Http2Exception.connectionError(
-                    Http2Error.PROTOCOL_ERROR, "PRIORITY_UPDATE of no stream of the client's");
+            throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "PRIORITY_UPDATE for an invalid stream");
         }
         int from = payload.readerIndex() + Integer.BYTES;
         String value = payload.toString(from, payload.writerIndex() - from, StandardCharsets.US_ASCII);
@@ -175,8 +174,7 @@ final class FramesIn extends Http2EventAdapter {
         void add(int id, CharSequence value, int open, int most) throws Http2Exception {
             int at = find(id);
             if (at < 0 && open + count >= most) {
-                throw Http2Exception.connectionError(
-                        Http2Error.PROTOCOL_ERROR, "priorities of more streams than there may be");
+                throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "priorities for too many streams");
             }
             if (at < 0 && count == MAX) {
                 return;

@@ -124,7 +124,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
 
     void headIsLate() {
         if (!closing) {
-            end(Http2Exception.connectionError(PROTOCOL_ERROR, "a head has not ended in time"));
+            end(Http2Exception.connectionError(PROTOCOL_ERROR, "a header block was not completed in time"));
         }
     }
 

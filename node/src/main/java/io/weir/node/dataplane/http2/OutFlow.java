@@ -304,12 +304,12 @@ final class OutFlow implements Http2RemoteFlowController {
 
     @Override
     public void addFlowControlled(Http2Stream stream, FlowControlled frame) {
-        throw new UnsupportedOperationException("answers are not sent by Netty's encoder");
+        throw new UnsupportedOperationException("responses are not sent by Netty's encoder");
     }
 
     @Override
     public void listener(Listener listener) {
-        throw new UnsupportedOperationException("a stream is told itself");
+        throw new UnsupportedOperationException("streams are notified directly");
     }
 
     @Override

@@ -48,7 +48,7 @@ final class StreamErrors {
     }
 
     private static Http2Exception tooMany() {
-        return Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many streams that came to nothing");
+        return Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many reset or failed streams");
     }
 
     void onError(ChannelHandlerContext own, boolean outbound, Throwable cause, StreamException why) {
@@ -60,7 +60,7 @@ final class StreamErrors {
         }
         if (isClosed && wire.fields().undelivered() == id) {
             Http2Error code = skipped.has(id) ? PROTOCOL_ERROR : STREAM_CLOSED;
-            connection.end(Http2Exception.connectionError(code, "a head on a stream that is closed"));
+            connection.end(Http2Exception.connectionError(code, "HEADERS on a closed stream"));
         } else if (!outbound && !calm.reset()) {
             connection.end(tooMany());
         } else if (stream == null && why instanceof HeaderListSizeException) {
@@ -108,7 +108,8 @@ final class StreamErrors {
 
     /** Whatever else is wrong with a head, it comes after the request's end. */
     private static StreamException late(StreamException why) {
-        return (StreamException) Http2Exception.streamError(why.streamId(), STREAM_CLOSED, "a head after the end");
+        return (StreamException)
+                Http2Exception.streamError(why.streamId(), STREAM_CLOSED, "HEADERS after the end of the stream");
     }
 
     /** Numbers of streams that a client has left out, which it may not come back to (RFC 9113 §5.1.1). One connection. */

@@ -169,7 +169,7 @@ final class TcpAttempts {
         if (target.address().isUnresolved()) {
             failed(attempt, TcpEnd.CONNECT_FAILED);
         } else if (tls != null && context == null) {
-            handshakes(target).failed(target, "the certificate that is to be shown to it is not there");
+            handshakes(target).failed(target, "the client certificate for the upstream is not available");
             failed(attempt, TcpEnd.CONNECT_FAILED);
         } else {
             attempt.begin(tls, context);

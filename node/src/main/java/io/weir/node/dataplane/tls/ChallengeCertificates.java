@@ -39,7 +39,7 @@ final class ChallengeCertificates {
             made.put(material, one);
             return one;
         } catch (SSLException | IllegalArgumentException e) {
-            LOG.warn("{}: the challenge cannot be answered: {}", material, e.getMessage());
+            LOG.warn("{}: the challenge cannot be served: {}", material, e.getMessage());
             return null;
         }
     }

@@ -166,10 +166,10 @@ final class ClientTrust extends NobodyTrusted {
                             .add(list);
                 }
             } catch (CRLException | CertificateException e) {
-                throw new IOException("is not a list of revoked certificates in PEM form", e);
+                throw new IOException("is not a certificate revocation list in PEM form", e);
             }
             if (byIssuer.isEmpty()) {
-                throw new IOException("has no list of revoked certificates in PEM form");
+                throw new IOException("has no certificate revocation list in PEM form");
             }
             return new RevokedCertificates(byIssuer);
         }
@@ -204,7 +204,7 @@ final class ClientTrust extends NobodyTrusted {
                 X509Certificate one = chain.get(i);
                 List<X509CRL> lists = byIssuer.getOrDefault(one.getIssuerX500Principal(), List.of());
                 if (lists.isEmpty() && i == 0) {
-                    throw new CertificateException("its issuer has no list of revoked certificates");
+                    throw new CertificateException("its issuer has no certificate revocation list");
                 }
                 boolean current = lists.isEmpty();
                 for (X509CRL list : lists) {
@@ -215,7 +215,7 @@ final class ClientTrust extends NobodyTrusted {
                             || now.isBefore(list.getNextUpdate().toInstant());
                 }
                 if (!current) {
-                    throw new CertificateException("its issuer's list of revoked certificates is out of date");
+                    throw new CertificateException("its issuer's certificate revocation list is out of date");
                 }
             }
         }

@@ -12,7 +12,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 class NobodyTrusted extends X509ExtendedTrustManager {
     private static CertificateException refusal() {
-        return new CertificateException("nobody is trusted here");
+        return new CertificateException("no certificate is trusted");
     }
 
     @Override

@@ -196,7 +196,7 @@ public final class TlsConnection {
             try {
                 return ":" + Base64.getEncoder().encodeToString(certificate.getEncoded()) + ":";
             } catch (CertificateEncodingException e) {
-                throw new IllegalStateException("a certificate that came as bytes has none", e);
+                throw new IllegalStateException("a received certificate cannot be encoded", e);
             }
         }
     }

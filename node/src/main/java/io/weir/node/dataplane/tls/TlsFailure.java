@@ -28,7 +28,7 @@ public final class TlsFailure {
     /** One line, without anything that the other side could have made long. */
     public static String reason(Throwable failure) {
         if (find(failure, NotSslRecordException.class) != null) {
-            return "what answers does not speak TLS";
+            return "the peer does not use TLS";
         }
         if (find(failure, CertificateExpiredException.class) != null) {
             return "its certificate has expired";
@@ -38,7 +38,7 @@ public final class TlsFailure {
         }
         Throwable path = find(failure, CertPathValidatorException.class);
         if (path != null || mentions(failure, "unable to find valid certification path", "CERTIFICATE_VERIFY_FAILED")) {
-            return "its certificate was not issued by anybody who is trusted";
+            return "its certificate was not issued by a trusted CA";
         }
         Throwable certificate = find(failure, CertificateException.class);
         if (certificate != null) {

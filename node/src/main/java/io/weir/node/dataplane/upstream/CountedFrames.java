@@ -49,7 +49,7 @@ final class CountedFrames implements Http2FrameReader {
 
     private void spend() throws Http2Exception {
         if (!budget.spend(System.nanoTime())) {
-            throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "too many frames that bring nothing");
+            throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "too many frames without progress");
         }
     }
 
@@ -95,7 +95,7 @@ final class CountedFrames implements Http2FrameReader {
 
         private void head(int stream) throws Http2Exception {
             if ((stream & 1) == 0) {
-                throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "nobody began that exchange");
+                throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "the stream was never opened");
             }
             spend();
         }
@@ -141,7 +141,7 @@ final class CountedFrames implements Http2FrameReader {
         public void onPushPromiseRead(
                 ChannelHandlerContext context, int stream, int promised, Http2Headers headers, int padding)
                 throws Http2Exception {
-            throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "pushing was not allowed");
+            throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "server push is disabled");
         }
 
         @Override

@@ -121,7 +121,7 @@ final class EndpointPool {
             wait.fail(Failure.CONNECT);
         } else if (secured != null && context == null) {
             gate.closed();
-            handshakes.failed(now.endpoint(), "the certificate that is to be shown to it is not there");
+            handshakes.failed(now.endpoint(), "the client certificate for the upstream is not available");
             wait.fail(Failure.TLS);
         } else if (now.protocol() != UpstreamProtocol.HTTP_1_1) {
             begun();
@@ -192,7 +192,7 @@ final class EndpointPool {
     private EndpointTerms terms() {
         EndpointTerms known = terms;
         if (known == null) {
-            throw new IllegalStateException("nobody has asked for a connection yet");
+            throw new IllegalStateException("no connection has been requested yet");
         }
         return known;
     }

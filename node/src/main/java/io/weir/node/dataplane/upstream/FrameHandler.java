@@ -232,7 +232,11 @@ final class FrameHandler extends Http2ConnectionHandler {
         ChannelHandlerContext to = context();
         for (int i = 0; i < 2 * FrameBudget.EARNED; i++) {
             if (!budget.spend(System.nanoTime())) {
-                onError(to, false, Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM, "too much at the end"));
+                onError(
+                        to,
+                        false,
+                        Http2Exception.connectionError(
+                                Http2Error.ENHANCE_YOUR_CALM, "too many frames at the end of a stream"));
                 return;
             }
         }

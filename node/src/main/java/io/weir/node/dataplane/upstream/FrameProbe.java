@@ -101,13 +101,13 @@ final class FrameProbe extends Http2FrameAdapter {
                 boolean outbound,
                 Throwable cause,
                 Http2Exception.StreamException error) {
-            probe.then.is(false, "the answer is not HTTP/2");
+            probe.then.is(false, "the response is not HTTP/2");
         }
 
         @Override
         protected void onConnectionError(
                 ChannelHandlerContext context, boolean outbound, Throwable cause, @Nullable Http2Exception error) {
-            probe.then.is(false, "the answer is not HTTP/2");
+            probe.then.is(false, "the response is not HTTP/2");
         }
     }
 
@@ -170,10 +170,10 @@ final class FrameProbe extends Http2FrameAdapter {
 
     private void judgeCall(@Nullable CharSequence code) {
         if (code == null) {
-            then.is(false, "the answer has no gRPC status");
+            then.is(false, "the response has no gRPC status");
         } else if (!"0".contentEquals(code)) {
             boolean number = code.length() <= 2 && code.chars().allMatch(c -> c >= '0' && c <= '9');
-            then.is(false, number ? "gRPC status " + code : "the gRPC status is none");
+            then.is(false, number ? "gRPC status " + code : "the gRPC status is invalid");
         } else {
             then.is(serving, serving ? "" : "it is not serving");
         }
@@ -190,10 +190,10 @@ final class FrameProbe extends Http2FrameAdapter {
             if (found == GrpcFrames.Found.MESSAGE) {
                 serving = frames.flags() == 0 && GrpcHealth.isServing(frames.message());
             } else if (found != GrpcFrames.Found.NOTHING) {
-                then.is(false, "the answer is not gRPC");
+                then.is(false, "the response is not gRPC");
             }
             if (ended) {
-                then.is(false, "the answer has no gRPC status");
+                then.is(false, "the response has no gRPC status");
             }
         }
         return all;

@@ -117,7 +117,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
             own.pipeline().replace(this, null, connection);
             pool.opened(connection);
         } else {
-            refusal = new SSLException("it does not agree to h2 (ALPN)");
+            refusal = new SSLException("it does not negotiate h2 (ALPN)");
             own.close();
         }
     }

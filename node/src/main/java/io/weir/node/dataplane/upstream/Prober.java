@@ -59,11 +59,11 @@ public final class Prober extends ChannelInboundHandlerAdapter {
 
     private void start() {
         if (endpoint.address().isUnresolved()) {
-            finish(false, "the host is not known");
+            finish(false, "the host cannot be resolved");
             return;
         }
         if (endpoint.tls() instanceof EndpointTls tls && tls.current() == null) {
-            finish(false, "TLS: the certificate that is to be shown is not there");
+            finish(false, "TLS: the client certificate is not available");
             return;
         }
         loop.timer().set(clock, System.nanoTime() + settings.timeout().toNanos());
@@ -137,7 +137,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
             byte[] bytes = request.getBytes(StandardCharsets.ISO_8859_1);
             open.writeAndFlush(open.alloc().buffer(bytes.length).writeBytes(bytes));
         } else {
-            finish(false, "it does not agree to h2 (ALPN)");
+            finish(false, "it does not negotiate h2 (ALPN)");
         }
     }
 
@@ -161,7 +161,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     private void judge() {
         int end = head.parse(answer, length);
         if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length == answer.length) {
-            finish(false, "the answer is not HTTP");
+            finish(false, "the response is not HTTP");
         } else if (end != ParsedResponse.MORE) {
             int status = head.status();
             boolean healthy = settings.probe() instanceof Health.Probe.Http http
@@ -182,7 +182,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     }
 
     private void late() {
-        finish(false, "no answer in time");
+        finish(false, "no response in time");
     }
 
     private void finish(boolean healthy, String reason) {

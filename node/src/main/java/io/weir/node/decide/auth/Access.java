@@ -53,7 +53,7 @@ interface Access {
         } else if (rule instanceof AccessRule.Plan plan) {
             return subject -> subject.isKnown() ? Truth.of(plan.name().equals(subject.plan())) : Truth.UNKNOWN;
         }
-        throw new IllegalStateException("no way to decide " + rule);
+        throw new IllegalStateException("unsupported condition " + rule);
     }
 
     private static Access[] each(List<AccessRule> rules) {

@@ -71,7 +71,7 @@ public final class Passwords {
             String name = "PBKDF2WithHmac" + like.digest().toUpperCase(java.util.Locale.ROOT);
             return SecretKeyFactory.getInstance(name).generateSecret(spec).getEncoded();
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every Java platform has PBKDF2", impossible);
+            throw new IllegalStateException("this Java runtime lacks PBKDF2", impossible);
         } finally {
             spec.clearPassword();
         }

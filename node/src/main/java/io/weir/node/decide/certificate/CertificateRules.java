@@ -69,7 +69,7 @@ public final class CertificateRules {
         for (X509Certificate issuer : chain.subList(1, chain.size())) {
             if (issuer.getBasicConstraints() < 0) {
                 return Optional.of(
-                        who(chain, issuer) + "signs the one before it, but may not (it is no certificate authority)");
+                        who(chain, issuer) + "signs the previous certificate, but is not a certificate authority");
             }
         }
         return Optional.empty();

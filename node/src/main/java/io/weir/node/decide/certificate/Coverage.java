@@ -52,7 +52,7 @@ public final class Coverage {
         for (String host : hosts(document, listener.name())) {
             if (shown.stream().noneMatch(one -> covers(one, host))) {
                 lines.add("listener " + listener.name() + ": no certificate covers " + host + "; its clients "
-                        + (tls.strictSni() ? "are refused" : "are answered 421"));
+                        + (tls.strictSni() ? "are rejected" : "get 421"));
             }
         }
     }

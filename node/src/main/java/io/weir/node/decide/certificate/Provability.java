@@ -24,7 +24,8 @@ public final class Provability {
                 boolean http = acme.challenge() == Challenge.HTTP_01;
                 if (http ? !plain : !secure) {
                     lines.add("certificate " + certificate.name() + ": no listener " + (http ? "without" : "with")
-                            + " TLS answers " + acme.challenge().word() + "; it will hardly be issued");
+                            + " TLS serves the challenge " + acme.challenge().word()
+                            + "; the order will probably fail");
                 }
             }
         }

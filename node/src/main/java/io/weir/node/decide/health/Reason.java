@@ -17,7 +17,7 @@ public record Reason(Kind kind, String member, String detail) {
         DRAINED
     }
 
-    static final Reason HALF_IS_EJECTED = new Reason(Kind.NOT_EJECTED, "", "half of the upstream is already");
+    static final Reason HALF_IS_EJECTED = new Reason(Kind.NOT_EJECTED, "", "half of the upstream is already ejected");
     static final Reason DRAINED = new Reason(Kind.DRAINED, "", "by an operator");
     static final Reason DRAINED_WITH_SESSIONS = new Reason(Kind.DRAINED, "", "by an operator; sessions move");
 

@@ -29,7 +29,7 @@ public final class RetryBudget {
 
     public void release() {
         if (running == 0) {
-            throw new IllegalStateException("a retry's place was given back twice");
+            throw new IllegalStateException("a retry permit was released twice");
         }
         running--;
     }

@@ -66,7 +66,7 @@ public final class ContentDigest {
         try {
             return MessageDigest.getInstance(algorithm).digest(body);
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java platform has " + algorithm, impossible);
+            throw new IllegalStateException("this Java runtime lacks " + algorithm, impossible);
         }
     }
 }

@@ -70,7 +70,7 @@ public final class HelloReader {
         while (at + RECORD_HEAD <= received.length && !isWhole(message, count)) {
             int fragment = number(received, at + 3, 2);
             if (received[at] != HANDSHAKE || fragment == 0 || fragment > MAX_FRAGMENT) {
-                throw new IndexOutOfBoundsException("no record of a handshake");
+                throw new IndexOutOfBoundsException("not a handshake record");
             }
             int there = Math.min(fragment, received.length - at - RECORD_HEAD);
             System.arraycopy(received, at + RECORD_HEAD, message, count, there);

@@ -19,7 +19,7 @@ public enum KeyType {
                 case 256 -> ECDSA_P256;
                 case 384 -> ECDSA_P384;
                 case 521 -> ECDSA_P521;
-                default -> throw new IllegalArgumentException("the key's curve is none that TLS clients know");
+                default -> throw new IllegalArgumentException("the key's curve is not supported by TLS clients");
             };
         }
         if (key instanceof EdECPublicKey edwards

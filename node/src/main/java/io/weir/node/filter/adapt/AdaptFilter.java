@@ -34,11 +34,11 @@ final class AdaptFilter implements Filter {
     private static final Problem WRONG_TYPE = Problem.of(415, "unsupported-media-type", "Unsupported media type");
     private static final Problem ENCODED = WRONG_TYPE.withDetail("The body has a content coding");
     private static final Problem NOT_JSON =
-            WRONG_TYPE.withDetail("Another version is served, to which only JSON can be adapted");
+            WRONG_TYPE.withDetail("This API version is adapted to another one and accepts only JSON");
     private static final Problem JSON_PATCH =
-            WRONG_TYPE.withDetail("Another version is served, to which a JSON Patch cannot be adapted");
-    private static final Problem BAD_ENCODING = Problem.of(400, "malformed-json", "Invalid JSON")
-            .withDetail("It is not in the encoding that it is said to be in");
+            WRONG_TYPE.withDetail("This API version is adapted to another one and does not accept JSON Patch");
+    private static final Problem BAD_ENCODING =
+            Problem.of(400, "malformed-json", "Invalid JSON").withDetail("The body is not in its declared encoding");
     private static final String JSON = "application/json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     /** Partial updates by whatever method they come. */

@@ -72,7 +72,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         if (!adapts || toHead || isBodiless(status)) {
             pass(to);
         } else if (isCoded()) {
-            bad("It is in a content coding that was not asked for", to);
+            bad("The response has a content coding that was not requested", to);
         } else if (head.fields().contentLength() > version.mostBytes()) {
             tooLarge(to);
         } else {
@@ -203,13 +203,13 @@ final class AdaptedAnswer implements AnswerTranslation {
     private Telling adapted(byte[] bytes) {
         byte[] text = JsonEncoding.utf8(bytes, charset);
         if (text == null) {
-            return to -> bad("It is not in the encoding that it is said to be in", to);
+            return to -> bad("The body is not in its declared encoding", to);
         }
         JsonText.Result read = JsonText.read(text, AdaptedVersion.LIMITS, true);
         JsonNode tree = read.tree();
         if (tree == null) {
             Problem refused = read.refused();
-            return to -> bad(refused == null ? "It is not JSON" : reason(refused), to);
+            return to -> bad(refused == null ? "The response is not JSON" : reason(refused), to);
         }
         Message message = Message.answer(operations, status, fields::value, tree);
         try {
@@ -249,7 +249,7 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     private void tooLarge(Answer to) {
-        bad("It is larger than adapt.max-body", to);
+        bad("The response is larger than adapt.max-body", to);
     }
 
     private void bad(String why, Answer to) {

@@ -35,7 +35,7 @@ public final class AuthenticateFilter implements Filter {
             Problem.of(503, "authentication-unavailable", "Authentication is temporarily unavailable");
 
     private static final Problem STRANGER = Problem.of(403, "forbidden", "Access denied")
-            .withDetail("No consumer of the gateway is meant by this login.");
+            .withDetail("This login does not match any consumer of the gateway.");
 
     private final Authenticator[] authenticators;
     private final LoginPages[] logins;

@@ -77,7 +77,7 @@ final class BasicAuthenticator implements Authenticator {
             PasswordHash hash = PasswordHash.parse(hashText).orElse(null);
             if (name.isEmpty() || hash == null) {
                 throw new StagingException(file + ", line " + number
-                        + ": is no user name with a hash of a kind that is taken (expected a line of htpasswd -B)");
+                        + ": is not a user name with a supported hash (expected a line of htpasswd -B)");
             }
             Identity identity = parts.consumers().find(name) == null
                     ? parts.consumers().undeclared(name, METHOD)

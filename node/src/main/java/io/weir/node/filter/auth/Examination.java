@@ -62,7 +62,7 @@ final class Examination implements Authenticator.Later {
     @Override
     public void examined(Authenticator.Result result) {
         if (!waits) {
-            throw new IllegalStateException("an examination that waits for nothing was answered");
+            throw new IllegalStateException("a result arrived for a check that is not pending");
         }
         waits = false;
         goOn(take(result));

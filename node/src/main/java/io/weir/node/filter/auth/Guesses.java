@@ -248,7 +248,7 @@ final class Guesses {
                 mac.update(buffer, guess.start(), guess.end() - guess.start());
                 return GuessKey.of(mac.doFinal());
             } catch (GeneralSecurityException impossible) {
-                throw new IllegalStateException("every Java platform has HmacSHA256", impossible);
+                throw new IllegalStateException("this Java runtime lacks HmacSHA256", impossible);
             }
         }
     }

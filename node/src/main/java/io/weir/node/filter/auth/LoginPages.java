@@ -28,7 +28,7 @@ final class LoginPages {
     private static final Problem UNAVAILABLE =
             Problem.of(503, "authentication-unavailable", "Authentication is temporarily unavailable");
     private static final Problem BAD_LOGOUT = Problem.of(400, "bad-request", "The request is malformed")
-            .withDetail("No logout token of the identity provider for this client, or one that came before");
+            .withDetail("The logout token is invalid for this client, or was already used");
     private static final byte[] LOGOUT_TOKEN = Octets.ascii("logout_token");
     private static final int MAX_FORM_LENGTH = 64 * 1024;
     private static final FieldName ACCEPT = FieldName.of("accept");
@@ -234,8 +234,7 @@ final class LoginPages {
         if (wantsPage(exchange.head())) {
             LoginNotice.of(
                             "You may not use this service",
-                            "You are logged in, but your account has no access here. Ask for it, or log in as somebody"
-                                    + " else.")
+                            "You are logged in, but your account has no access here. Request access, or log in with another account.")
                     .link("Log out", policy.logout())
                     .answer(exchange, problem);
         }

@@ -46,7 +46,7 @@ final class PasswordChecks {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac;
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", impossible);
+            throw new IllegalStateException("this Java runtime lacks HmacSHA256", impossible);
         }
     }
 

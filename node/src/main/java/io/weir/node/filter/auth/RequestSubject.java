@@ -184,7 +184,7 @@ final class RequestSubject implements Subject {
             int first = head.indexOf(field, 0);
             String found = first < 0 || isHidden(first) ? null : head.joined(field, ", ");
             if (found != null && found.length() > Expression.MAX_VALUE_LENGTH) {
-                throw new IllegalStateException("too long to be looked at"); // which makes the expression unknown
+                throw new IllegalStateException("too long to evaluate"); // which makes the expression unknown
             }
             return found;
         }

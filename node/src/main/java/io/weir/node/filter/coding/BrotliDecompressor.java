@@ -41,10 +41,10 @@ final class BrotliDecompressor implements Decompressor {
                 return piece;
             }
             switch (decoder.getStatus()) {
-                case ERROR -> throw new BadCoding("is no brotli");
+                case ERROR -> throw new BadCoding("is not valid brotli");
                 case DONE -> {
                     if (position < data.length) {
-                        throw new BadCoding("has something behind its end");
+                        throw new BadCoding("has trailing data");
                     }
                     return NOTHING;
                 }

@@ -43,7 +43,7 @@ final class Codings {
             case BROTLI -> new BrotliCompressor(level);
             case ZSTD -> new ZstdCompressor(level);
             case GZIP -> new GzipCompressor(level);
-            case DEFLATE -> throw new IllegalArgumentException("nothing is compressed with deflate");
+            case DEFLATE -> throw new IllegalArgumentException("deflate compression is not supported");
         };
     }
 

@@ -79,7 +79,7 @@ final class Decoding implements AutoCloseable {
     void finish() throws BadCoding {
         for (Decompressor step : steps) {
             if (!step.isComplete()) {
-                throw new BadCoding("is cut off");
+                throw new BadCoding("is truncated");
             }
         }
     }

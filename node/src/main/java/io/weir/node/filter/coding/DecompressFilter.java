@@ -60,7 +60,7 @@ public final class DecompressFilter implements Filter {
     /** The body of a request on its way out of its codings, piece by piece; refused as soon as it shows that it is a bomb. */
     private static final class DecodedRequest implements RequestTranslation {
         static final Problem TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large")
-                .withDetail("It is when it is decoded.");
+                .withDetail("The decompressed body exceeds the limit.");
         private static final Problem MALFORMED =
                 Problem.of(400, "malformed-coding", "The body does not match its Content-Encoding");
 

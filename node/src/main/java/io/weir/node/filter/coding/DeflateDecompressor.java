@@ -46,14 +46,14 @@ final class DeflateDecompressor implements Decompressor {
         try {
             int length = known.inflate(scratch);
             if (known.finished() && known.getRemaining() > 0) {
-                throw new BadCoding("has something behind its end");
+                throw new BadCoding("has trailing data");
             }
             if (known.needsDictionary()) {
                 throw new BadCoding("needs a dictionary");
             }
             return length == 0 ? NOTHING : Arrays.copyOf(scratch, length);
         } catch (DataFormatException e) {
-            throw new BadCoding("is no deflate: " + e.getMessage());
+            throw new BadCoding("is not valid deflate: " + e.getMessage());
         }
     }
 

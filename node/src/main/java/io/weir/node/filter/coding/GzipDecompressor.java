@@ -77,7 +77,7 @@ final class GzipDecompressor implements Decompressor {
             }
             return length == 0 ? NOTHING : Arrays.copyOf(scratch, length);
         } catch (DataFormatException e) {
-            throw new BadCoding("is no gzip: " + e.getMessage());
+            throw new BadCoding("is not valid gzip: " + e.getMessage());
         }
     }
 
@@ -129,7 +129,7 @@ final class GzipDecompressor implements Decompressor {
                     go(At.HEAD);
                 }
             }
-            case DATA -> throw new IllegalStateException("that is inflated");
+            case DATA -> throw new IllegalStateException("compressed data is handled by the inflater");
         }
     }
 
@@ -140,7 +140,7 @@ final class GzipDecompressor implements Decompressor {
 
     private void check(boolean good) throws BadCoding {
         if (!good) {
-            throw new BadCoding("is not what its checksum says");
+            throw new BadCoding("does not match its checksum");
         }
     }
 
@@ -154,7 +154,7 @@ final class GzipDecompressor implements Decompressor {
                     default -> true;
                 };
         if (!good) {
-            throw new BadCoding(any ? "has something behind its end" : "is no gzip");
+            throw new BadCoding(any ? "has trailing data" : "is not valid gzip");
         }
         flags = count == 3 ? b : flags;
         if (++count == 10) {

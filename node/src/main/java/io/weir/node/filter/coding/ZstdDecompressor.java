@@ -64,7 +64,7 @@ final class ZstdDecompressor implements Decompressor {
             out.get(piece);
             return piece;
         } catch (ZstdException e) {
-            throw new BadCoding("is no zstd: " + e.getMessage());
+            throw new BadCoding("is not valid zstd: " + e.getMessage());
         }
     }
 

@@ -71,7 +71,7 @@ public final class AddressFilter implements Filter {
         private static Network network(String text, String where) {
             return Network.parse(text).orElseThrow(() -> {
                 String shown = text.length() > 50 ? text.substring(0, 50) + "..." : text;
-                return new StagingException(where + ": \"" + shown + "\" is no address or network");
+                return new StagingException(where + ": \"" + shown + "\" is not an address or network");
             });
         }
     }

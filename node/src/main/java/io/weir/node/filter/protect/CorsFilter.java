@@ -105,9 +105,9 @@ public final class CorsFilter implements Filter {
         if (verdict != CorsRules.Verdict.ALLOWED) {
             exchange.deny(REFUSED.withDetail(
                     switch (verdict) {
-                        case OTHER_ORIGIN, ALLOWED -> "The origin is not among those of the policy";
-                        case OTHER_METHOD -> "The method is not among those of the policy";
-                        case OTHER_HEADER -> "A field that is announced is not among those of the policy";
+                        case OTHER_ORIGIN, ALLOWED -> "The origin is not allowed";
+                        case OTHER_METHOD -> "The method is not allowed";
+                        case OTHER_HEADER -> "A requested header is not allowed";
                     }));
             return Outcome.ANSWERED;
         }

@@ -10,7 +10,7 @@ import io.weir.protocol.http.Problem;
 public final class CsrfFilter implements Filter {
     private static final Problem FOREIGN = Problem.of(403, "cross-origin", "Cross-origin request rejected");
     private static final Problem UNKNOWN =
-            FOREIGN.withDetail("Nothing says which page the request comes from: Sec-Fetch-Site, Origin or Referer");
+            FOREIGN.withDetail("The request has no Sec-Fetch-Site, Origin or Referer header");
 
     private final CsrfRules rules;
 

@@ -15,8 +15,8 @@ public final class RequestLimitsFilter implements Filter {
     private static final Problem URI = Problem.of(414, "uri-too-long", "URI too long");
     private static final Problem BODY = Problem.of(413, "body-too-large", "The request body is too large");
     private static final Problem TYPE = Problem.of(415, "unsupported-media-type", "Unsupported media type");
-    private static final Problem NO_TYPE = TYPE.withDetail("The request has a body, but does not say of which type");
-    private static final Problem MANY_TYPES = TYPE.withDetail("Content-Type is there more than once");
+    private static final Problem NO_TYPE = TYPE.withDetail("The request has a body but no Content-Type");
+    private static final Problem MANY_TYPES = TYPE.withDetail("Content-Type appears more than once");
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
 
     private final Protection.RequestLimits policy;

@@ -80,17 +80,17 @@ final class AcmeClientTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        /dir       | 404 | text/html        | <h1>not here</h1>   | makes no sense | another page
-        /dir       | 500 | application/json | {}                  | makes no sense | an error without a reason
-        /dir       | 200 | application/json | {                   | makes no sense | broken JSON
-        /dir       | 200 | application/json | {}                  | makes no sense | a directory of nothing
-        /dir       | 200 | application/json | {"newNonce": 5}     | makes no sense | a number for an address
-        /account   | 201 | application/json | {"status": "valid"} | makes no sense | an account without a location
-        /order     | 201 | application/json | {"status": "ready"} | makes no sense | an order without anything
+        /dir       | 404 | text/html        | <h1>not here</h1>   | response is invalid | another page
+        /dir       | 500 | application/json | {}                  | response is invalid | an error without a reason
+        /dir       | 200 | application/json | {                   | response is invalid | broken JSON
+        /dir       | 200 | application/json | {}                  | response is invalid | a directory of nothing
+        /dir       | 200 | application/json | {"newNonce": 5}     | response is invalid | a number for an address
+        /account   | 201 | application/json | {"status": "valid"} | response is invalid | an account without a location
+        /order     | 201 | application/json | {"status": "ready"} | response is invalid | an order without anything
         /authz     | 200 | application/json | {"status":"pending","identifier":{"type":"dns","value":"shop.test"},"challenges":[]} | offers no http-01 for shop.test | no challenge of the kind
-        /authz     | 200 | application/json | {"status":"pending","identifier":{"type":"dns","value":"shop.test"},"challenges":[{"type":"http-01","status":"pending","token":"../../x","url":"http://localhost/"}]} | makes no sense | a token that is none
-        /authz     | 200 | application/json | {}                  | makes no sense | an authorization of nothing
-        /none      | 200 | text/plain       | .                   | does not see that shop.test leads here | it never looks
+        /authz     | 200 | application/json | {"status":"pending","identifier":{"type":"dns","value":"shop.test"},"challenges":[{"type":"http-01","status":"pending","token":"../../x","url":"http://localhost/"}]} | response is invalid | a token that is none
+        /authz     | 200 | application/json | {}                  | response is invalid | an authorization of nothing
+        /none      | 200 | text/plain       | .                   | could not validate shop.test | it never looks
         """)
     void whatMakesNoSenseIsSaidSo(String path, int status, String type, String body, String expected, String why)
             throws InterruptedException {
@@ -103,7 +103,8 @@ final class AcmeClientTest {
     void aServerThatIsAskedTooOftenSaysWhenToComeAgain() throws InterruptedException {
         OrderFailure failure =
                 order("/account", Reply.problem(429, "rateLimited", "\"too many\"", Map.of("Retry-After", "7200")));
-        assertThat(failure.reason()).isEqualTo("the server refuses: too many (urn:ietf:params:acme:error:rateLimited)");
+        assertThat(failure.reason())
+                .isEqualTo("the server rejected the request: too many (urn:ietf:params:acme:error:rateLimited)");
         assertThat(Duration.between(Instant.now(), failure.retryAfter().orElseThrow()))
                 .isBetween(Duration.ofSeconds(7100), Duration.ofSeconds(7200));
     }
@@ -113,7 +114,7 @@ final class AcmeClientTest {
         String detail = "\"a\\nERROR b\\u2028c\\u001b[31m" + "x".repeat(10_000) + "\"";
         OrderFailure failure = order("/order", Reply.problem(403, "unauthorized", detail, Map.of()));
         assertThat(failure.reason())
-                .startsWith("the server refuses: a ERROR b c [31mxxx")
+                .startsWith("the server rejected the request: a ERROR b c [31mxxx")
                 .hasSize(500);
     }
 
@@ -121,21 +122,21 @@ final class AcmeClientTest {
     void aServerThatStopsInTheMiddleOfAnAnswerIsLeft() throws InterruptedException {
         server.twist((path, usual) -> path.equals("/dir") ? usual.stopping() : usual);
         assertThat(order(terms(""), Duration.ofMillis(250)).reason())
-                .isEqualTo("the server cannot be asked: no answer from " + server.directory() + " within 250 ms");
+                .isEqualTo("the server cannot be reached: no response from " + server.directory() + " within 250 ms");
     }
 
     @Test
     void anAnswerWithoutEndIsNotReadToIt() throws InterruptedException {
         server.twist((path, usual) -> usual.saying("[" + " ".repeat(WholeBody.MAX_BYTES)));
         assertThat(order(terms("")).reason())
-                .isEqualTo("the server cannot be asked: the answer has more than 1048576 bytes");
+                .isEqualTo("the server cannot be reached: the response has more than 1048576 bytes");
     }
 
     @Test
     void aServerThatIsNotThereOrNotTrustedIsSaidSo() throws Exception {
-        assertThat(order(terms("http://localhost:1/dir", "")).reason()).startsWith("the server cannot be asked: ");
+        assertThat(order(terms("http://localhost:1/dir", "")).reason()).startsWith("the server cannot be reached: ");
         assertThat(order(terms(", trust: \"file:nowhere.pem\"")).reason())
-                .isEqualTo("trust: " + folder.resolve("nowhere.pem") + " is not there");
+                .isEqualTo("trust: " + folder.resolve("nowhere.pem") + " does not exist");
         Files.writeString(folder.resolve("empty.pem"), "nothing");
         assertThat(order(terms(", trust: \"file:empty.pem\"")).reason())
                 .isEqualTo("file:empty.pem has no certificate in PEM");
@@ -144,7 +145,7 @@ final class AcmeClientTest {
                 .isEqualTo("external-account: env:NONE is not set in the environment of this node");
         assertThat(order(terms(", external-account: { key-id: k, secret: \"env:ODD\" }"))
                         .reason())
-                .isEqualTo("external-account: env:ODD is no key in base64url");
+                .isEqualTo("external-account: env:ODD is not a key in base64url");
     }
 
     @Test

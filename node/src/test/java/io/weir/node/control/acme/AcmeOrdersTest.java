@@ -195,7 +195,7 @@ final class AcmeOrdersTest {
         Await.until(() -> "it failed", () -> other.order("shop").phase() == OrderPhase.FAILED);
         CertificateDesk.Order order = other.order("shop");
         assertThat(order.problem())
-                .startsWith("the server refuses: ")
+                .startsWith("the server rejected the request: ")
                 .contains("blocked.example.com")
                 .endsWith("(urn:ietf:params:acme:error:rejectedIdentifier)");
         assertThat(order.failures()).isOne();

@@ -80,7 +80,8 @@ final class OrderRunTest {
         refuse(Map.of("Retry-After", "3600"));
         assertThat(order()).isEqualTo(Outcome.FAILED);
         OrderCourse course = courses.get("shop");
-        assertThat(course.problem()).isEqualTo("the server refuses: wait (urn:ietf:params:acme:error:rateLimited)");
+        assertThat(course.problem())
+                .isEqualTo("the server rejected the request: wait (urn:ietf:params:acme:error:rateLimited)");
         assertThat(course.failures()).isOne();
         assertThat(course.ordering()).isFalse();
         int before = asked.get();

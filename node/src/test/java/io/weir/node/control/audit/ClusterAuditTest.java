@@ -123,8 +123,8 @@ class ClusterAuditTest {
         Files.writeString(file, Files.readString(file).replace("who-1", "who-2"));
         assertThat(AuditCheck.run(List.of(file), print)).isFalse();
         assertThat(out.toString(StandardCharsets.UTF_8))
-                .isEqualToNormalizingNewlines("3 entries of node-1, whole\n" + file
-                        + ":2: is not as it was written, or what was before it is missing\n");
+                .isEqualToNormalizingNewlines(
+                        "3 entries of node-1, whole\n" + file + ":2: was modified, or earlier entries are missing\n");
     }
 
     @Test

@@ -57,8 +57,8 @@ final class AssemblyTest {
                 arguments(
                         "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
                         key,
-                        "CHAIN is not PEM that can be read"),
-                arguments(GOOD.chainPem().substring(0, 300), key, "CHAIN is not PEM that can be read"),
+                        "CHAIN is not valid PEM"),
+                arguments(GOOD.chainPem().substring(0, 300), key, "CHAIN is not valid PEM"),
                 arguments(GOOD.chainPem(), "", "KEY has no private key in PEM"),
                 arguments(GOOD.chainPem(), GOOD.chainPem(), "KEY has no private key in PEM"),
                 arguments(GOOD.chainPem(), key + OTHER.keyPem(), "KEY has more than one key"),
@@ -135,7 +135,7 @@ final class AssemblyTest {
         UnusableCertificate refused = assertThrows(
                 UnusableCertificate.class, () -> judge(leaf.chainPem() + issuer.chainPem(), leaf.keyPem()));
         assertEquals(
-                "its issuer \"CN=by.hand.test\" signs the one before it, but may not (it is no certificate authority)",
+                "its issuer \"CN=by.hand.test\" signs the previous certificate, but is not a certificate authority",
                 refused.reason());
     }
 

@@ -114,7 +114,7 @@ final class CertificateRegisterTest {
             a.awaitCurrent("up", second);
             b.awaitCurrent("up", second);
             assertThat(a.desk.find("up").orElseThrow().live()).isTrue();
-            assertThat(a.remove("up")).isEqualTo(new Outcome.InUse("certificate up is one of the live document"));
+            assertThat(a.remove("up")).isEqualTo(new Outcome.InUse("certificate up is used by the live configuration"));
             assertThat(a.remove("none")).isEqualTo(new Outcome.Unknown());
             b.upload("unused", first);
             assertThat(b.remove("unused")).isInstanceOf(Outcome.Done.class);
@@ -127,7 +127,7 @@ final class CertificateRegisterTest {
             Node other = Node.start(cluster.system(1), folder, Secret.of(2));
             Await.until(() -> "it is seen to be unreadable", () -> other.desk
                     .find("up")
-                    .filter(one -> one.problem().contains("cannot be opened"))
+                    .filter(one -> one.problem().contains("cannot be decrypted"))
                     .isPresent());
         }
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
@@ -159,8 +159,8 @@ final class CertificateRegisterTest {
                     .stage(document("{ name: up, chain: \"file:a.pem\", key: \"file:a.key\" }"), false)
                     .activate();
             assertThat(node.upload("up", good))
-                    .isEqualTo(
-                            new Outcome.InUse("certificate up of the live document is from file:a.pem, not uploaded"));
+                    .isEqualTo(new Outcome.InUse(
+                            "certificate up of the live configuration is from file:a.pem, not uploaded"));
             assertThat(Objects.requireNonNull(node.certificates.current("up")).leaf())
                     .isEqualTo(good.leaf());
             assertThat(node.certificates.daysLeft().get("up")).isBetween(89.0, 90.0);

@@ -101,7 +101,8 @@ final class ExpiryWatchTest {
         assertThat(after(Duration.ofHours(90 * 24 - 2)))
                 .containsExactly("WARN certificate shop expires at " + end + ", in 0 days");
         assertThat(after(Duration.ofDays(91)))
-                .containsExactly("ERROR certificate shop has expired at " + end + "; clients refuse it");
+                .containsExactly(
+                        "ERROR certificate shop has expired at " + end + "; clients reject it until it is replaced");
         assertThat(after(Duration.ofDays(99))).isEmpty();
         show(CA.leaf("shop.test")
                 .valid(now, now.plus(Duration.ofDays(20)))

@@ -105,7 +105,7 @@ final class NodeCertificatesTest {
         issue().write(folder, "a");
         record Case(GatewayDocument document, String reason) {}
         for (Case one : List.of(
-                new Case(files("x", "nowhere"), "certificate x: " + folder.resolve("nowhere.pem") + " is not there"),
+                new Case(files("x", "nowhere"), "certificate x: " + folder.resolve("nowhere.pem") + " does not exist"),
                 new Case(
                         files("x", "folder"),
                         "certificate x: " + folder.resolve("folder.pem") + " is a folder, not a file"),
@@ -260,7 +260,7 @@ final class NodeCertificatesTest {
         Files.writeString(folder.resolve("empty.pem"), "nothing");
         record Case(String fields, String reason) {}
         for (Case one : List.of(
-                new Case(", trust: \"file:nowhere.pem\"", folder.resolve("nowhere.pem") + " is not there"),
+                new Case(", trust: \"file:nowhere.pem\"", folder.resolve("nowhere.pem") + " does not exist"),
                 new Case(", trust: \"file:empty.pem\"", "file:empty.pem has no certificate in PEM"),
                 new Case(
                         ", external-account: { key-id: k, secret: \"env:NONE\" }",
@@ -281,7 +281,7 @@ final class NodeCertificatesTest {
                 StagingException refused =
                         assertThrows(StagingException.class, () -> without.stage(ordered(""), decided));
                 assertEquals(
-                        "certificate shop: ACME needs a secret to keep keys with. " + Sealing.HOW,
+                        "certificate shop: ACME requires a cluster secret to encrypt its keys. " + Sealing.HOW,
                         refused.getMessage());
             }
         }

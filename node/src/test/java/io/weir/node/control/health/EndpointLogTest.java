@@ -50,8 +50,9 @@ class EndpointLogTest {
     void anEjectedEndpointIsAvoided() {
         log.look(Map.of(KEY, down(new Reason(Kind.EJECTED, "1", "consecutive failures in traffic"))), 0);
         assertThat(lines)
-                .containsExactly("WARN upstream web: 127.0.0.1:9201 is avoided for a while:"
-                        + " consecutive failures in traffic (seen by gateway-1)");
+                .containsExactly(
+                        "WARN upstream web: 127.0.0.1:9201 is temporarily ejected: consecutive failures in traffic (seen"
+                                + " by gateway-1)");
     }
 
     @Test

@@ -142,7 +142,8 @@ class ClusterTlsTest {
         Path other = node(ours(), "other").key();
         assertRefused(new NodeSettings.ClusterTls(directory.resolve("none.pem"), good.key(), good.trust()), "none.pem");
         assertRefused(
-                new NodeSettings.ClusterTls(good.certificate(), other, good.trust()), "the key is not the certif");
+                new NodeSettings.ClusterTls(good.certificate(), other, good.trust()),
+                "the key does not match the certif");
         assertRefused(new NodeSettings.ClusterTls(good.certificate(), good.trust(), good.trust()), "no private key");
         assertRefused(
                 new NodeSettings.ClusterTls(good.key(), good.key(), good.trust()), "certificate has no certificate");

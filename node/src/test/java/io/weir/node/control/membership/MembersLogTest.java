@@ -56,9 +56,8 @@ final class MembersLogTest {
         assertThat(after(true, silent))
                 .containsExactly(
                         "WARN gateway-2 (10.0.0.2:7400) cannot be reached",
-                        "WARN gateway-1 cannot reach a majority of the cluster (missing: gateway-2 (10.0.0.2:7400)):"
-                                + " it goes on serving with the configuration that it has, and refuses changes until they"
-                                + " are back");
+                        "WARN gateway-1 cannot reach a majority of the cluster (missing: gateway-2 (10.0.0.2:7400)): it "
+                                + "keeps serving its current configuration and rejects changes until they are back");
         assertThat(after(false, up))
                 .containsExactly(
                         "INFO gateway-2 (10.0.0.2:7400) can be reached again",

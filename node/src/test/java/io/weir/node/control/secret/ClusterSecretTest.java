@@ -128,7 +128,7 @@ final class ClusterSecretTest {
     void aMissingFileIsNamed() {
         Path nowhere = folder.resolve("nowhere");
         IOException refused = assertThrows(IOException.class, () -> ClusterSecret.inFile(nowhere));
-        assertEquals("weir.cluster.secret-file: " + nowhere + " is not there", refused.getMessage());
+        assertEquals("weir.cluster.secret-file: " + nowhere + " does not exist", refused.getMessage());
     }
 
     @Test

@@ -65,7 +65,7 @@ final class AccessDecisionTest {
                 row(new Method(List.of("GET", "PUT")), Truth.YES, Truth.YES, "one of the methods"),
                 row(new Method(List.of("POST")), Truth.NO, Truth.NO, "another method"),
                 row(cel("consumer.claims.level > 5"), Truth.YES, Truth.UNKNOWN, "an expression about a claim"),
-                row(cel("consumer.claims.absent > 5"), Truth.UNKNOWN, Truth.UNKNOWN, "that is not there"),
+                row(cel("consumer.claims.absent > 5"), Truth.UNKNOWN, Truth.UNKNOWN, "that does not exist"),
                 row(new Not(cel("consumer.claims.absent > 5")), Truth.UNKNOWN, Truth.UNKNOWN, "no reason either"),
                 row(new Not(cel("'iron' in consumer.groups")), Truth.YES, Truth.UNKNOWN, "of nobody it cannot be said"),
                 row(cel("request.method == 'GET'"), Truth.YES, Truth.YES, "an expression about the request"),

@@ -56,12 +56,12 @@ final class CoverageTest {
     void hostsThatNothingCoversAreNamedForEachListenerThatTakesThem() {
         Map<String, CertificateNames> names = Map.of("exact", EXACT, "wild", WILD);
         assertThat(Coverage.uncovered(document("certificates: [exact, wild]"), names))
-                .containsExactly("listener secure: no certificate covers *.shop.test; its clients are answered 421");
+                .containsExactly("listener secure: no certificate covers *.shop.test; its clients get 421");
         assertThat(Coverage.uncovered(document("certificates: [exact], strict-sni: true"), names))
                 .containsExactly(
-                        "listener secure: no certificate covers *.api.test; its clients are refused",
-                        "listener secure: no certificate covers *.shop.test; its clients are refused",
-                        "listener secure: no certificate covers x.api.test; its clients are refused");
+                        "listener secure: no certificate covers *.api.test; its clients are rejected",
+                        "listener secure: no certificate covers *.shop.test; its clients are rejected",
+                        "listener secure: no certificate covers x.api.test; its clients are rejected");
     }
 
     @Test

@@ -34,8 +34,8 @@ final class ProvabilityTest {
         } else {
             assertThat(lines)
                     .as(why)
-                    .containsExactly("certificate shop: no listener " + doubt + " TLS answers " + challenge
-                            + "; it will hardly be issued");
+                    .containsExactly("certificate shop: no listener " + doubt + " TLS serves the challenge " + challenge
+                            + "; the order will probably fail");
         }
     }
 }

@@ -116,7 +116,7 @@ final class VerdictTest {
                 .containsExactly(
                         "down for a: connection refused",
                         "ejected by b: 5 failures",
-                        "not ejected: half of the upstream is already");
+                        "not ejected: half of the upstream is already ejected");
     }
 
     /** Two nodes that know the same come to the same verdicts, reasons included, in whatever order it reached them. */

@@ -23,7 +23,7 @@ final class VersionChoiceTest {
         "'Accept: */*',                   default, none is named",
         "'X-Version: v3',                 unknown, there is no such version",
         "'X-Version: V1',                 unknown, names have a case",
-        "'X-Version:',                    unknown, an empty name is one that is not there",
+        "'X-Version:',                    unknown, an empty name is one that does not exist",
     })
     void byHeader(String field, String expected, String reason) {
         assertThat(choose(Api.By.HEADER, "X-Version", "GET /a HTTP/1.1\r\n" + field))
@@ -40,7 +40,7 @@ final class VersionChoiceTest {
         "/a?versions=v1,      default, another parameter",
         "/a,                  default, none is named",
         "/a?version=v9,       unknown, there is no such version",
-        "/a?version,          unknown, an empty name is one that is not there",
+        "/a?version,          unknown, an empty name is one that does not exist",
         "/a?version=v2&version=v1, v2, the first counts",
     })
     void byQuery(String target, String expected, String reason) {

@@ -98,7 +98,7 @@ class TokenAuthenticatorTest {
                 "sub  | acme     | acme     | gold,extra  | declared by that name",
                 "sub  | user 7   | beta     | extra       | declared with that subject",
                 "sub  | stranger | stranger | extra       | not declared",
-                "azp  | acme     | nobody   |             | the claim that counts is not there",
+                "azp  | acme     | nobody   |             | the claim that counts does not exist",
                 "sub  |          | nobody   |             | it names nobody",
             })
     void theTokenSaysWhoItIs(String claim, String value, String name, String groups, String reason) {

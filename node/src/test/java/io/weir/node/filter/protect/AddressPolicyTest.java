@@ -80,7 +80,7 @@ final class AddressPolicyTest {
         try (TestGateway gateway = TestGateway.single(document("{ allow: [10.0.0.1] }"))) {
             assertThatThrownBy(() -> gateway.change(document("{ deny: [\"file:" + list + "\"] }")))
                     .isInstanceOf(StagingException.class)
-                    .hasMessageContaining("list.txt:2: \"10.0.0.0/40\" is no address or network");
+                    .hasMessageContaining("list.txt:2: \"10.0.0.0/40\" is not an address or network");
             assertThatThrownBy(() -> gateway.change(document("{ deny: [\"file:" + list + "x\"] }")))
                     .isInstanceOf(StagingException.class)
                     .hasMessageContaining("cannot be read");

@@ -51,17 +51,17 @@ final class CorsPolicyTest {
                     """
             https://app.example.com          | GET    |                  | 204 | | it is listed
             https://a.shop.example.com       | POST   |                  | 204 | | one label is open
-            https://b.a.shop.example.com     | POST   |                  | 403 | The origin is not among those of the policy | two are not
-            https://shop.example.com         | POST   |                  | 403 | The origin is not among those of the policy | nor none
-            https://app.example.com.evil.org | GET    |                  | 403 | The origin is not among those of the policy | what only begins like one
-            https://evilapp.example.com      | GET    |                  | 403 | The origin is not among those of the policy | what only ends like one
-            http://app.example.com           | GET    |                  | 403 | The origin is not among those of the policy | another scheme
-            https://app.example.com:8443     | GET    |                  | 403 | The origin is not among those of the policy | another port
-            HTTPS://APP.EXAMPLE.COM          | GET    |                  | 403 | The origin is not among those of the policy | no browser writes it so
-            null                             | GET    |                  | 403 | The origin is not among those of the policy | null is not listed
-            https://app.example.com          | PUT    |                  | 403 | The method is not among those of the policy | not by default
-            https://app.example.com          | post   |                  | 403 | The method is not among those of the policy | methods are in capitals
-            https://app.example.com          | POST   | content-type     | 403 | A field that is announced is not among those of the policy | none by default
+            https://b.a.shop.example.com     | POST   |                  | 403 | The origin is not allowed | two are not
+            https://shop.example.com         | POST   |                  | 403 | The origin is not allowed | nor none
+            https://app.example.com.evil.org | GET    |                  | 403 | The origin is not allowed | what only begins like one
+            https://evilapp.example.com      | GET    |                  | 403 | The origin is not allowed | what only ends like one
+            http://app.example.com           | GET    |                  | 403 | The origin is not allowed | another scheme
+            https://app.example.com:8443     | GET    |                  | 403 | The origin is not allowed | another port
+            HTTPS://APP.EXAMPLE.COM          | GET    |                  | 403 | The origin is not allowed | no browser writes it so
+            null                             | GET    |                  | 403 | The origin is not allowed | null is not listed
+            https://app.example.com          | PUT    |                  | 403 | The method is not allowed | not by default
+            https://app.example.com          | post   |                  | 403 | The method is not allowed | methods are in capitals
+            https://app.example.com          | POST   | content-type     | 403 | A requested header is not allowed | none by default
             """)
     void aPreflightIsAnsweredWithoutABackend(
             String origin, String method, String headers, int status, String detail, String reason) {

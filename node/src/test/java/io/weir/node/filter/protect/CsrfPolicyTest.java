@@ -64,7 +64,7 @@ final class CsrfPolicyTest {
                 WireClient client = gateway.client()) {
             WireMessage refused = post(client, "");
             assertThat(refused.problem()).isEqualTo("cross-origin");
-            assertThat(refused.body()).contains("Nothing says which page");
+            assertThat(refused.body()).contains("has no Sec-Fetch-Site, Origin or Referer");
             assertThat(post(client, "Sec-Fetch-Site: same-site\r\nOrigin: https://app.example.com\r\n")
                             .body())
                     .isEqualTo("done");

@@ -17,7 +17,7 @@ final class CachePolicyReader {
     private static final String PARAMETER = "the name of a query parameter";
     private static final String COOKIE = "the name of a cookie";
     private static final String DISK = "a mapping such as { path: cache, size: 4GiB }";
-    private static final String PATH = "a folder, seen from weir.node.data-dir, without '..'";
+    private static final String PATH = "a folder relative to weir.node.data-dir, without '..'";
     private static final long MIN_DISK = 1 << 20;
     private static final long MAX_DISK = 1L << 44;
     /** An entry that has more than this part of the disk is not written to it. */
@@ -55,7 +55,7 @@ final class CachePolicyReader {
         key.ifPresent(Fields::end);
         fields.end();
         if (entry > memory) {
-            fields.mistake("max-entry", "is more than the memory", "at most " + Units.size(memory));
+            fields.mistake("max-entry", "is larger than memory", "at most " + Units.size(memory));
         }
         return policy;
     }
@@ -66,7 +66,7 @@ final class CachePolicyReader {
         fields.end();
         if (size < DISK_ENTRIES * entry) {
             String least = Units.size(DISK_ENTRIES * entry);
-            fields.mistake("size", "has not room enough for entries of max-entry", "at least " + least);
+            fields.mistake("size", "is too small for entries of max-entry", "at least " + least);
         }
         return new CachePolicy.Disk(path, size);
     }
@@ -92,9 +92,9 @@ final class CachePolicyReader {
                 .forEach(policy -> {
                     for (Variable variable : policy.variables()) {
                         if (!isInKey(cache, variable)) {
-                            String message = "\"" + policy.name() + "\" asks for {" + variable + "}, which \""
-                                    + cache.name() + "\" does not tell stored answers apart by";
-                            route.mistake(message, "it in the key of the cache, or a route of its own");
+                            String message = "\"" + policy.name() + "\" uses {" + variable + "}, which \""
+                                    + cache.name() + "\" does not include in its cache key";
+                            route.mistake(message, "the value in the cache key, or a separate route");
                         }
                     }
                 });

@@ -80,7 +80,7 @@ final class DiskWriter implements Runnable {
         for (int backlog = work.size(); backlog > 0 && !off; backlog--) {
             work(to, 0);
         }
-        LOG.info("cache {}: {} answers on disk in {}", name, to.count(), folder);
+        LOG.info("cache {}: {} responses on disk in {}", name, to.count(), folder);
     }
 
     private void goOn(DiskContent to) throws IOException {
@@ -111,7 +111,7 @@ final class DiskWriter implements Runnable {
         try {
             return work.poll(patienceMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts it", e);
+            throw new IllegalStateException("unexpected interrupt", e);
         }
     }
 
@@ -148,17 +148,13 @@ final class DiskWriter implements Runnable {
     void switchOff(Exception why) {
         off = true;
         ready = null;
-        LOG.error("cache {}: {} is not used any more, what is stored is kept in memory alone", name, folder, why);
+        LOG.error("cache {}: {} is no longer used; responses are cached in memory only", name, folder, why);
         try {
             if (ours) {
                 alive.withdraw();
             }
         } catch (IOException e) {
-            LOG.error(
-                    "cache {}: delete {} before the node starts again, it may hold what has been purged",
-                    name,
-                    folder,
-                    e);
+            LOG.error("cache {}: delete {} before the node restarts, it may contain purged responses", name, folder, e);
         }
         work.add(to -> {}); // it may be waiting for something to do
     }

@@ -109,7 +109,7 @@ final class EntryBytes {
     static StoredHead head(byte[] bytes, long nowSeconds) {
         ParsedResponse parsed = new ParsedResponse();
         if (parsed.parse(bytes, bytes.length) <= 0) {
-            throw new IllegalStateException("what was stored is no head: " + parsed.fault());
+            throw new IllegalStateException("the stored response head is invalid: " + parsed.fault());
         }
         return StoredHead.of(parsed, nowSeconds);
     }

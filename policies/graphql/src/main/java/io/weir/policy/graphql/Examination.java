@@ -91,7 +91,7 @@ final class Examination {
             throw new Refused(GraphqlRefusals.unknown("PersistedQueryOnly"));
         }
         if (hash != null && !hash.equalsIgnoreCase(Sha256.hex(query))) {
-            throw Refused.request("sha256Hash is not that of the query");
+            throw Refused.request("sha256Hash does not match the query");
         }
     }
 
@@ -100,10 +100,10 @@ final class Examination {
         if (verdict instanceof QueryLimits.Introspection) {
             throw new Refused(GraphqlRefusals.INTROSPECTION);
         } else if (verdict instanceof TooDeep deep) {
-            String why = "Its fields are " + deep.depth() + " deep; " + limits.depth() + " are allowed";
+            String why = "The query has depth " + deep.depth() + "; the limit is " + limits.depth() + " levels";
             throw new Refused(GraphqlRefusals.because(limit, why));
         } else if (verdict instanceof TooCostly costly) {
-            String why = "It costs " + costly.cost() + "; " + limits.cost() + " is allowed";
+            String why = "The query costs " + costly.cost() + "; at most " + limits.cost() + " is allowed";
             throw new Refused(GraphqlRefusals.because(limit, why));
         }
     }

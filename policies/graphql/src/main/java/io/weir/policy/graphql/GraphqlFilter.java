@@ -130,7 +130,7 @@ public final class GraphqlFilter implements Filter {
         try {
             Found found = examination.examine(source.read(), true);
             if (found == null) {
-                throw new IllegalStateException("what may be read is read");
+                throw new IllegalStateException("a validated body cannot be read");
             }
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, found)));
         } catch (Refused e) {
@@ -153,12 +153,12 @@ public final class GraphqlFilter implements Filter {
 
     private List<GraphqlRequest> batch(ArrayNode array) throws Refused {
         if (array.isEmpty() || array.size() > policy.batch()) {
-            throw Refused.request("It has to ask for 1 to " + policy.batch() + " operations");
+            throw Refused.request("A batch must have 1 to " + policy.batch() + " operations");
         }
         List<GraphqlRequest> requests = new ArrayList<>(array.size());
         for (JsonNode item : array) {
             if (!(item instanceof ObjectNode object)) {
-                throw Refused.request("One of the operations is no object");
+                throw Refused.request("One of the operations is not an object");
             }
             requests.add(GraphqlRequest.of(new GraphqlRequest.Body(object)));
         }
@@ -215,7 +215,7 @@ public final class GraphqlFilter implements Filter {
             for (QueryParameter pair : QueryParameter.in(raw)) {
                 String name = PercentEncoding.decode(pair.name(), true);
                 if (name == null) {
-                    throw Refused.request("A parameter of the query has a broken name");
+                    throw Refused.request("A query parameter has a malformed name");
                 }
                 if (NAMES.contains(name)) {
                     put(name, PercentEncoding.decode(pair.value(), true));
@@ -225,10 +225,10 @@ public final class GraphqlFilter implements Filter {
 
         private void put(String name, @Nullable String value) throws Refused {
             if (value == null) {
-                throw Refused.request("The parameter " + name + " is not encoded as it should be");
+                throw Refused.request("The parameter " + name + " is not correctly encoded");
             }
             if (values.putIfAbsent(name, value) != null) {
-                throw Refused.request("The parameter " + name + " is there twice");
+                throw Refused.request("The parameter " + name + " appears twice");
             }
         }
 
@@ -251,7 +251,7 @@ public final class GraphqlFilter implements Filter {
             JsonNode tree = JsonText.read(text.getBytes(StandardCharsets.UTF_8), limits, true)
                     .tree();
             if (tree == null) {
-                throw Refused.request("The parameter " + name + " is no JSON");
+                throw Refused.request("The parameter " + name + " is not valid JSON");
             }
             return tree;
         }

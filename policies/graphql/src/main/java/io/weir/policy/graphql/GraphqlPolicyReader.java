@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Reads {@code graphql}. */
 final class GraphqlPolicyReader {
-    private static final String WORD = "a name of GraphQL (letters, digits and _)";
+    private static final String WORD = "a GraphQL name (letters, digits and _)";
     private static final String COST = "a whole number from 0 to 1000000";
     private static final Pattern NAME = Pattern.compile("[_A-Za-z][_0-9A-Za-z]{0,199}");
     private static final int MAX_COST = 1_000_000;
@@ -45,9 +45,9 @@ final class GraphqlPolicyReader {
         fields.pairs("field-costs", "a mapping such as { search: 50 }", (name, value, place) -> {
             Optional<Integer> cost = Terms.integer(value, 0, MAX_COST);
             if (word(name).isEmpty()) {
-                mistakes.add(place, "is no field of GraphQL", WORD);
+                mistakes.add(place, "is not a GraphQL field name", WORD);
             } else if (cost.isEmpty()) {
-                mistakes.add(place, "is no cost", COST);
+                mistakes.add(place, "is not a valid cost", COST);
             } else {
                 costs.put(name, cost.get());
             }
@@ -65,7 +65,7 @@ final class GraphqlPolicyReader {
                 fields.value("only", Terms::truth, Terms.TRUTH).orElse(false),
                 fields.value("automatic", Terms::truth, Terms.TRUTH).orElse(false));
         if (persisted.only() && persisted.automatic()) {
-            fields.mistake("automatic", "would pass what \"only\" refuses", "one of them");
+            fields.mistake("automatic", "cannot be combined with \"only\"", "one of them");
         }
         fields.end();
         return persisted;

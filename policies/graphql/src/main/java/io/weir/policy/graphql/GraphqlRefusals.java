@@ -15,13 +15,13 @@ final class GraphqlRefusals {
     static final Problem REQUEST = Problem.of(400, "graphql-request", "Not a valid GraphQL request");
     static final Problem SYNTAX = Problem.of(400, "graphql-syntax", "Invalid GraphQL syntax");
     static final Problem LIMITS = Problem.of(400, "graphql-limits", "The query exceeds the limits");
-    static final Problem INTROSPECTION =
-            because(Problem.of(403, "graphql-introspection", "Introspection is disabled"), "Not given");
+    static final Problem INTROSPECTION = because(
+            Problem.of(403, "graphql-introspection", "Introspection is disabled"),
+            "This route does not allow introspection queries");
     static final Problem UNKNOWN = Problem.of(400, "graphql-not-persisted", "Unknown persisted query");
     static final Problem METHOD = Problem.of(405, "method-not-allowed", "Method not allowed");
     static final Problem TYPE = Problem.of(415, "unsupported-media-type", "Unsupported media type");
-    static final Problem WEBSOCKET =
-            REQUEST.withDetail("Queries within a WebSocket cannot be held against limits here");
+    static final Problem WEBSOCKET = REQUEST.withDetail("Query limits cannot be enforced over a WebSocket");
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many queries are waiting to be read");
 
     private GraphqlRefusals() {}

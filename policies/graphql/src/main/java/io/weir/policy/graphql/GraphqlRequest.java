@@ -33,7 +33,7 @@ record GraphqlRequest(
             throw Refused.request("There is no query");
         }
         if (request.id != null && (request.query != null || request.hash != null)) {
-            throw Refused.request("documentId stands beside what takes its place");
+            throw Refused.request("documentId cannot be combined with query or persistedQuery");
         }
         return request;
     }
@@ -43,7 +43,7 @@ record GraphqlRequest(
             return null;
         }
         if (!value.isObject()) {
-            throw Refused.request(name + " is no object");
+            throw Refused.request(name + " is not an object");
         }
         return value;
     }
@@ -79,7 +79,7 @@ record GraphqlRequest(
                 return null;
             }
             if (!value.isTextual()) {
-                throw Refused.request(name + " is no text");
+                throw Refused.request(name + " is not a string");
             }
             return value.textValue();
         }

@@ -46,7 +46,7 @@ final class KnownTexts {
             }
             return JSON.writeValueAsBytes(root);
         } catch (IOException e) {
-            throw new IllegalStateException("what was read is JSON", e);
+            throw new IllegalStateException("validated JSON cannot be parsed", e);
         }
     }
 
@@ -91,7 +91,7 @@ final class KnownTexts {
             extensions.remove("persistedQuery");
             return extensions.isEmpty() ? "" : "extensions=" + encoded(JSON.writeValueAsString(extensions));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("what was read is JSON", e);
+            throw new IllegalStateException("validated JSON cannot be parsed", e);
         }
     }
 

@@ -61,6 +61,6 @@ final class Queries {
             return query;
         }
         Problem refused = known.refused;
-        throw refused == null ? Refused.request("It cannot be read") : new Refused(refused);
+        throw refused == null ? Refused.request("The query cannot be parsed") : new Refused(refused);
     }
 }

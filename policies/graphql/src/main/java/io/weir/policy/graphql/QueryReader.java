@@ -66,10 +66,10 @@ final class QueryReader {
         } catch (ParseCancelledException
                 | ParseCancelledTooDeepException
                 | ParseCancelledTooManyCharsException tooLarge) {
-            throw limits("The query is longer, or nests deeper, than queries may here");
+            throw limits("The query is too long or nested too deeply");
         } catch (InvalidSyntaxException e) {
             SourceLocation at = e.getLocation();
-            throw syntax(at == null ? "It is no query" : "Line " + at.getLine() + ", column " + at.getColumn());
+            throw syntax(at == null ? "The query is invalid" : "Line " + at.getLine() + ", column " + at.getColumn());
         }
     }
 
@@ -93,9 +93,9 @@ final class QueryReader {
                 if (definition instanceof OperationDefinition operation) {
                     definitions.add(operation);
                 } else if (!(definition instanceof FragmentDefinition fragment)) {
-                    throw syntax("It defines what is no operation and no fragment");
+                    throw syntax("The query has a definition that is neither an operation nor a fragment");
                 } else if (named.put(fragment.getName(), fragment) != null) {
-                    throw syntax("A fragment is there twice");
+                    throw syntax("A fragment appears twice");
                 }
             }
             if (named.size() > MAX_FRAGMENTS) {
@@ -120,11 +120,12 @@ final class QueryReader {
             for (OperationDefinition definition : definitions) {
                 String name = definition.getName() == null ? "" : definition.getName();
                 if (operations.put(name, operation(name, definition)) != null) {
-                    throw syntax("Two operations have one name");
+                    throw syntax("Two operations have the same name");
                 }
             }
             if (operations.isEmpty() || operations.size() > 1 && operations.containsKey("")) {
-                throw syntax(operations.isEmpty() ? "It has no operation" : "One of several operations has no name");
+                throw syntax(
+                        operations.isEmpty() ? "The query has no operation" : "One of several operations has no name");
             }
             return new QueryText(operations);
         }
@@ -172,7 +173,7 @@ final class QueryReader {
         private Fragment fragment(String name) throws Refused {
             Fragment fragment = fragments.get(name);
             if (fragment == null) {
-                throw syntax("A fragment that it spreads is missing");
+                throw syntax("The query spreads an undefined fragment");
             }
             return fragment;
         }

@@ -14,13 +14,13 @@ record QueryText(Map<String, Operation> operations) {
     Operation operation(@Nullable String name) throws Refused {
         if (name == null || name.isEmpty()) {
             if (operations.size() != 1) {
-                throw Refused.request("operationName has to say which of the operations is meant");
+                throw Refused.request("operationName is required when the query has several operations");
             }
             return operations.values().iterator().next();
         }
         Operation named = operations.get(name);
         if (named == null) {
-            throw Refused.request("The query has no operation of the name that is asked for");
+            throw Refused.request("The query has no operation that matches operationName");
         }
         return named;
     }

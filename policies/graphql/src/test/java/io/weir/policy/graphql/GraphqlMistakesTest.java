@@ -34,13 +34,13 @@ final class GraphqlMistakesTest {
             { max-depth: 0 }                     | .max-depth           | expected: a whole number from 1 to 200
             { max-cost: much }                   | .max-cost            | expected: a whole number from 1
             { batch: 1000 }                      | .batch               | expected: a whole number from 1 to 100
-            { field-costs: { 1a: 2 } }           | .field-costs.1a      | is no field of GraphQL
-            { field-costs: { a: -2 } }           | .field-costs.a       | is no cost
-            { lists: [first, la-st] }            | .lists[1]            | a name of GraphQL
+            { field-costs: { 1a: 2 } }           | .field-costs.1a      | is not a GraphQL field name
+            { field-costs: { a: -2 } }           | .field-costs.a       | is not a valid cost
+            { lists: [first, la-st] }            | .lists[1]            | a GraphQL name
             { introspection: maybe }             | .introspection       | true or false
             { persisted: {} }                    | .persisted.queries   | is missing
             { persisted: { queries: q.json } }   | .persisted.queries   | file:PATH
-            { persisted: { queries: {}, only: true, automatic: true } } | .persisted.automatic | would pass what
+            { persisted: { queries: {}, only: true, automatic: true } } | .persisted.automatic | cannot be combined with "only"
             { max-deph: 3 }                      | .max-deph            | did you mean max-depth?
             """)
     void mistakes(String policy, String place, String what) {

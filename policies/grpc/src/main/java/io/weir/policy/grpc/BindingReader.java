@@ -88,7 +88,7 @@ final class BindingReader {
         try {
             return PathTemplate.parse(path);
         } catch (PathTemplate.Malformed e) {
-            throw bad(method, "has a path that is none: " + e.getMessage());
+            throw bad(method, "has an invalid path: " + e.getMessage());
         }
     }
 
@@ -113,12 +113,12 @@ final class BindingReader {
         if (path == null) {
             throw bad(
                     method,
-                    "has {" + names + "}, which is no field of "
+                    "has {" + names + "}, which is not a field of "
                             + method.getInputType().getFullName());
         }
         FieldDescriptor field = path.last();
         if (field.isRepeated() || field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-            throw bad(method, "has {" + names + "}, which is no single value");
+            throw bad(method, "has {" + names + "}, which is not a single value");
         }
         return path;
     }
@@ -137,7 +137,7 @@ final class BindingReader {
             throws BadDescriptors {
         FieldDescriptor field = type.findFieldByName(name);
         if (field == null) {
-            throw bad(method, "has the " + what + " \"" + name + "\", which is no field of " + type.getFullName());
+            throw bad(method, "has the " + what + " \"" + name + "\", which is not a field of " + type.getFullName());
         }
         return field;
     }

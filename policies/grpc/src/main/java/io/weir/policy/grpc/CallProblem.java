@@ -70,14 +70,14 @@ final class CallProblem {
         try {
             return MessageWriter.json(this::write);
         } catch (NoJson e) {
-            throw new IllegalStateException("a problem has a form in JSON", e);
+            throw new IllegalStateException("a problem cannot be serialized as JSON", e);
         }
     }
 
     private void write(JsonGenerator out) throws IOException {
         out.writeStartObject();
         out.writeStringField("type", TYPE + "call-failed");
-        out.writeStringField("title", "The backend answered the call with an error");
+        out.writeStringField("title", "The upstream returned a gRPC error");
         out.writeNumberField("status", status());
         if (!text.isEmpty()) {
             out.writeStringField("detail", text);
@@ -123,7 +123,7 @@ final class CallProblem {
                 out.writeEndObject();
             });
         } catch (NoJson e) {
-            throw new IllegalStateException("a problem has a form in JSON", e);
+            throw new IllegalStateException("a problem cannot be serialized as JSON", e);
         }
     }
 }

@@ -93,7 +93,7 @@ final class CallReader {
     private static String decoded(String text, At at, boolean plus) throws Mismatch {
         String decoded = PercentEncoding.decode(text, plus);
         if (decoded == null) {
-            throw new Mismatch(at, "is not encoded as it should be");
+            throw new Mismatch(at, "is not correctly encoded");
         }
         return decoded;
     }
@@ -116,21 +116,21 @@ final class CallReader {
                 binding.bodyIsAll() ? null : FieldPath.find(messages.names(), message.getDescriptorForType(), name);
         if (path == null) {
             if (!messages.ignoresUnknown()) {
-                throw new Mismatch(at, binding.bodyIsAll() ? "belongs into the body" : "is no field of the method");
+                throw new Mismatch(at, binding.bodyIsAll() ? "belongs in the body" : "is not a field of the method");
             }
             return;
         }
         for (FieldPath variable : binding.variables()) {
             if (path.isWithin(variable)) {
-                throw new Mismatch(at, "is told by the path");
+                throw new Mismatch(at, "is already set by the path");
             }
         }
         if (binding.body().isPresent()
                 && path.fields().get(0).equals(binding.body().get())) {
-            throw new Mismatch(at, "is told by the body");
+            throw new Mismatch(at, "is already set by the body");
         }
         if (!seen.add(path) && !path.last().isRepeated()) {
-            throw new Mismatch(at, "is there twice");
+            throw new Mismatch(at, "appears twice");
         }
         path.put(message, value(path.last(), decoded(sent, at, true), at), at);
     }
@@ -147,7 +147,7 @@ final class CallReader {
                     .build();
         }
         if (!kind.isText()) {
-            throw new Mismatch(at, "is no single value");
+            throw new Mismatch(at, "is not a single value");
         }
         return messages.read(field.getMessageType(), TextNode.valueOf(text), at);
     }

@@ -81,7 +81,7 @@ final class DescriptorFiles {
         try {
             return FileDescriptorSet.parseFrom(set, extensions);
         } catch (InvalidProtocolBufferException e) {
-            throw new BadDescriptors("is no descriptor set; protoc --descriptor_set_out makes one");
+            throw new BadDescriptors("is not a descriptor set; protoc --descriptor_set_out makes one");
         }
     }
 
@@ -106,7 +106,7 @@ final class DescriptorFiles {
             built.put(name, file);
             return file;
         } catch (DescriptorValidationException e) {
-            throw new BadDescriptors("is not whole: " + e.getMessage());
+            throw new BadDescriptors("is incomplete: " + e.getMessage());
         }
     }
 

@@ -60,7 +60,7 @@ final class JsonAnswer implements AnswerTranslation {
     public void onHead(ParsedResponse answer, Answer to) {
         head = CallFields.of(answer);
         if (answer.status() != OK || !head.isGrpc()) {
-            bad("It is not gRPC: HTTP status " + answer.status(), to);
+            bad("The response is not gRPC: HTTP status " + answer.status(), to);
         } else if (head.code() != null) {
             ended(head, to);
         }
@@ -72,9 +72,12 @@ final class JsonAnswer implements AnswerTranslation {
         try {
             messages(to);
         } catch (NoJson e) {
-            bad("Its message " + e.getMessage(), to);
+            bad("The response message " + e.getMessage(), to);
         } catch (InvalidProtocolBufferException e) {
-            bad("Its message is no " + binding.method().getOutputType().getFullName(), to);
+            bad(
+                    "The response message is not a valid "
+                            + binding.method().getOutputType().getFullName(),
+                    to);
         }
     }
 
@@ -89,7 +92,7 @@ final class JsonAnswer implements AnswerTranslation {
                     return;
                 }
                 case MALFORMED -> {
-                    bad("Its frames are malformed", to);
+                    bad("The response has malformed frames", to);
                     return;
                 }
                 case MESSAGE -> {
@@ -104,7 +107,7 @@ final class JsonAnswer implements AnswerTranslation {
     /** False: that was it. */
     private boolean message(Answer to) throws InvalidProtocolBufferException, NoJson {
         if (frames.flags() != 0) {
-            bad("A message is compressed, which was not asked for", to);
+            bad("A message is compressed, which was not requested", to);
             return false;
         }
         if (streams()) {
@@ -114,7 +117,7 @@ final class JsonAnswer implements AnswerTranslation {
             return true;
         }
         if (only != null) {
-            bad("It has more than one message", to);
+            bad("The response has more than one message", to);
             return false;
         }
         only = frames.message();
@@ -154,12 +157,12 @@ final class JsonAnswer implements AnswerTranslation {
         if (code != GrpcCode.OK) {
             failed(CallProblem.of(fields, code, messages, requestId), to);
         } else if (!frames.isEmpty()) {
-            bad("It ends within a message", to);
+            bad("The response ends within a message", to);
         } else if (streams()) {
             begin(to);
             to.end();
         } else if (only == null) {
-            bad("It has no message", to);
+            bad("The response has no message", to);
         } else {
             whole(only, to);
         }
@@ -207,10 +210,12 @@ final class JsonAnswer implements AnswerTranslation {
             byte[] json = json(message);
             return to -> whole("application/json", json, to);
         } catch (NoJson e) {
-            return to -> bad("Its message " + e.getMessage(), to);
+            return to -> bad("The response message " + e.getMessage(), to);
         } catch (InvalidProtocolBufferException e) {
-            return to ->
-                    bad("Its message is no " + binding.method().getOutputType().getFullName(), to);
+            return to -> bad(
+                    "The response message is not a valid "
+                            + binding.method().getOutputType().getFullName(),
+                    to);
         }
     }
 

@@ -43,7 +43,7 @@ final class MessageReader {
     /** @param except a member that is no field; empty: none */
     void members(Message.Builder message, JsonNode json, At at, String except) throws Mismatch {
         if (!json.isObject()) {
-            throw new Mismatch(at, "is no object");
+            throw new Mismatch(at, "is not an object");
         }
         for (Map.Entry<String, JsonNode> member : json.properties()) {
             if (!except.isEmpty() && member.getKey().equals(except)) {
@@ -65,7 +65,7 @@ final class MessageReader {
     /** Whether its own name or that in JSON counts, others may see differently. */
     private static void once(FieldDescriptor field, String name, JsonNode json, At at) throws Mismatch {
         if (!name.equals(field.getJsonName()) && json.has(field.getJsonName())) {
-            throw new Mismatch(at, "is there twice, also as " + field.getJsonName());
+            throw new Mismatch(at, "appears twice, also as " + field.getJsonName());
         }
     }
 
@@ -103,7 +103,7 @@ final class MessageReader {
 
     private void items(Message.Builder message, FieldDescriptor field, JsonNode json, At at) throws Mismatch {
         if (!json.isArray()) {
-            throw new Mismatch(at, "is no array");
+            throw new Mismatch(at, "is not an array");
         }
         int index = 0;
         for (JsonNode item : json) {
@@ -113,7 +113,7 @@ final class MessageReader {
 
     private void entries(Message.Builder message, FieldDescriptor field, JsonNode json, At at) throws Mismatch {
         if (!json.isObject()) {
-            throw new Mismatch(at, "is no object");
+            throw new Mismatch(at, "is not an object");
         }
         Descriptor entry = field.getMessageType();
         FieldDescriptor key = entry.findFieldByNumber(1);

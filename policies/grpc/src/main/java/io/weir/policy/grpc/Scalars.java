@@ -59,7 +59,7 @@ final class Scalars {
         BigInteger whole = NumberText.whole(
                 NumberText.of(json), unsigned ? BigInteger.ZERO : INT_LEAST, unsigned ? UINT_MOST : INT_MOST);
         if (whole == null) {
-            throw new Mismatch(at, "is no whole number of 32 bits" + (unsigned ? " without sign" : ""));
+            throw new Mismatch(at, "is not a 32-bit integer" + (unsigned ? " (unsigned)" : ""));
         }
         return whole.intValue();
     }
@@ -70,7 +70,7 @@ final class Scalars {
         BigInteger whole = NumberText.whole(
                 NumberText.of(json), unsigned ? BigInteger.ZERO : LONG_LEAST, unsigned ? ULONG_MOST : LONG_MOST);
         if (whole == null) {
-            throw new Mismatch(at, "is no whole number of 64 bits" + (unsigned ? " without sign" : ""));
+            throw new Mismatch(at, "is not a 64-bit integer" + (unsigned ? " (unsigned)" : ""));
         }
         return whole.longValue();
     }
@@ -83,7 +83,7 @@ final class Scalars {
         BigDecimal number = NumberText.of(json);
         double value = number == null ? Double.NaN : number.doubleValue();
         if (!Double.isFinite(value)) {
-            throw new Mismatch(at, "is no number of 64 bits");
+            throw new Mismatch(at, "is not a 64-bit number");
         }
         return value;
     }
@@ -96,7 +96,7 @@ final class Scalars {
         BigDecimal number = NumberText.of(json);
         float value = number == null ? Float.NaN : number.floatValue();
         if (!Float.isFinite(value)) {
-            throw new Mismatch(at, "is no number of 32 bits");
+            throw new Mismatch(at, "is not a 32-bit number");
         }
         return value;
     }
@@ -123,7 +123,7 @@ final class Scalars {
     /** What is no Unicode (half of a surrogate pair) could not be told to the backend. */
     static String text(JsonNode json, At at) throws Mismatch {
         if (!json.isTextual() || !isWhole(json.textValue())) {
-            throw new Mismatch(at, "is no text");
+            throw new Mismatch(at, "is not a string");
         }
         return json.textValue();
     }
@@ -152,7 +152,7 @@ final class Scalars {
                     text.indexOf('-') >= 0 || text.indexOf('_') >= 0 ? Base64.getUrlDecoder() : Base64.getDecoder();
             return ByteString.copyFrom(decoder.decode(text));
         } catch (IllegalArgumentException e) {
-            throw new Mismatch(at, "is no Base64");
+            throw new Mismatch(at, "is not valid Base64");
         }
     }
 
@@ -172,7 +172,7 @@ final class Scalars {
                     : type.findValueByNumberCreatingIfUnknown(number.intValue());
         }
         if (numbered == null) {
-            throw new Mismatch(at, "is no value of " + type.getFullName());
+            throw new Mismatch(at, "is not a value of " + type.getFullName());
         }
         return numbered;
     }

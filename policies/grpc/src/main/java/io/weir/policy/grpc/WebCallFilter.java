@@ -80,7 +80,7 @@ public final class WebCallFilter implements Filter {
         public void onEnd(byte[] trailers, Answer to) {
             CallFields fields = CallFields.of(trailers);
             String status = fields.code() == null
-                    ? GrpcMessage.lines(GrpcCode.UNKNOWN, "The backend did not say how the call ended")
+                    ? GrpcMessage.lines(GrpcCode.UNKNOWN, "The upstream sent no gRPC status")
                     : fields.status();
             finish(status + lower(fields.others()), to);
         }

@@ -23,9 +23,10 @@ final class WellKnownReader {
 
     void read(WellKnown kind, DynamicMessage.Builder message, JsonNode json, At at) throws Mismatch {
         switch (kind) {
-            case TIMESTAMP -> moment(message, TimeText.timestamp(Scalars.text(json, at)), at, "is no time of RFC 3339");
+            case TIMESTAMP ->
+                moment(message, TimeText.timestamp(Scalars.text(json, at)), at, "is not an RFC 3339 timestamp");
             case DURATION ->
-                moment(message, TimeText.duration(Scalars.text(json, at)), at, "is no duration such as 1.5s");
+                moment(message, TimeText.duration(Scalars.text(json, at)), at, "is not a duration such as 1.5s");
             case FIELD_MASK -> mask(message, json, at);
             case WRAPPER -> {
                 FieldDescriptor value = field(message, 1);
@@ -33,13 +34,13 @@ final class WellKnownReader {
             }
             case STRUCT -> {
                 if (!json.isObject()) {
-                    throw new Mismatch(at, "is no object");
+                    throw new Mismatch(at, "is not an object");
                 }
                 messages.set(message, field(message, 1), json, at);
             }
             case LIST_VALUE -> {
                 if (!json.isArray()) {
-                    throw new Mismatch(at, "is no array");
+                    throw new Mismatch(at, "is not an array");
                 }
                 messages.set(message, field(message, 1), json, at);
             }
@@ -67,7 +68,7 @@ final class WellKnownReader {
     private static void mask(Message.Builder message, JsonNode json, At at) throws Mismatch {
         List<String> paths = MaskText.paths(Scalars.text(json, at));
         if (paths == null) {
-            throw new Mismatch(at, "is no list of fields such as a,b.cD");
+            throw new Mismatch(at, "is not a list of fields such as a,b.cD");
         }
         for (String path : paths) {
             message.addRepeatedField(field(message, 1), path);
@@ -96,7 +97,7 @@ final class WellKnownReader {
         JsonNode url = json.path(TYPE);
         Descriptor type = url.isTextual() ? types.find(url.textValue()) : null;
         if (type == null) {
-            throw new Mismatch(at.member(TYPE), "names no type that is known here");
+            throw new Mismatch(at.member(TYPE), "does not name a known type");
         }
         Message value = WellKnown.of(type) == WellKnown.NONE ? fields(type, json, at) : inner(type, json, at);
         message.setField(field(message, 1), url.textValue());

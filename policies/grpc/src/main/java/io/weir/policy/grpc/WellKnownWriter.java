@@ -77,11 +77,11 @@ final class WellKnownWriter {
     private void value(JsonGenerator out, MessageOrBuilder message) throws IOException {
         Map<FieldDescriptor, Object> set = message.getAllFields();
         if (set.isEmpty()) {
-            throw new NoJson("has a google.protobuf.Value without any");
+            throw new NoJson("has an empty google.protobuf.Value");
         }
         Map.Entry<FieldDescriptor, Object> kind = set.entrySet().iterator().next();
         if (kind.getValue() instanceof Double number && !Double.isFinite(number)) {
-            throw new NoJson("has a google.protobuf.Value that is no number of JSON");
+            throw new NoJson("has a google.protobuf.Value that is not a JSON number");
         }
         messages.value(out, kind.getKey(), kind.getValue());
     }
@@ -100,7 +100,7 @@ final class WellKnownWriter {
         Message inner = parse(type, (ByteString) value(message, 2), url);
         int depth = depth(out);
         if (depth > MAX_ANYS) {
-            throw new NoJson("has too many google.protobuf.Any within one another");
+            throw new NoJson("has google.protobuf.Any nested too deeply");
         }
         out.writeStartObject(inner);
         out.writeStringField("@type", url);
@@ -126,7 +126,7 @@ final class WellKnownWriter {
         try {
             return DynamicMessage.parseFrom(type, bytes);
         } catch (InvalidProtocolBufferException e) {
-            throw new NoJson("has a google.protobuf.Any that is no " + url);
+            throw new NoJson("has a google.protobuf.Any that is not a valid " + url);
         }
     }
 }

@@ -55,19 +55,19 @@ final class BindingReaderTest {
             delimiter = '|',
             textBlock =
                     """
-        get: "/a/{nope}"                     | method t.S.Call has {nope}, which is no field of t.M
-        get: "/a/{id.x}"                     | method t.S.Call has {id.x}, which is no field of t.M
-        get: "/a/{ids}"                      | method t.S.Call has {ids}, which is no single value
-        get: "/a/{m}"                        | method t.S.Call has {m}, which is no single value
-        get: "/a/{ids.x}"                    | method t.S.Call has {ids.x}, which is no field of t.M
-        get: "a"                             | method t.S.Call has a path that is none: "a" does not begin with a slash (at character 1)
-        get: "/a/**/b"                       | method t.S.Call has a path that is none: "/a/**/b" has something behind **, which takes everything (at character 7)
+        get: "/a/{nope}"                     | method t.S.Call has {nope}, which is not a field of t.M
+        get: "/a/{id.x}"                     | method t.S.Call has {id.x}, which is not a field of t.M
+        get: "/a/{ids}"                      | method t.S.Call has {ids}, which is not a single value
+        get: "/a/{m}"                        | method t.S.Call has {m}, which is not a single value
+        get: "/a/{ids.x}"                    | method t.S.Call has {ids.x}, which is not a field of t.M
+        get: "a"                             | method t.S.Call has an invalid path: "a" does not begin with a slash (at character 1)
+        get: "/a/**/b"                       | method t.S.Call has an invalid path: "/a/**/b" has a segment after **, which must be last (at character 7)
         body: "*"                            | method t.S.Call has a rule without a path
         custom { path: "/a" }                | method t.S.Call has a custom rule without a kind
-        post: "/a" body: "x"                 | method t.S.Call has the body "x", which is no field of t.M
-        post: "/a" body: "m.id"              | method t.S.Call has the body "m.id", which is no field of t.M
+        post: "/a" body: "x"                 | method t.S.Call has the body "x", which is not a field of t.M
+        post: "/a" body: "m.id"              | method t.S.Call has the body "m.id", which is not a field of t.M
         post: "/a/{id}" body: "id"           | method t.S.Call has id in its path and as its body
-        get: "/a" response_body: "x"         | method t.S.Call has the response_body "x", which is no field of t.M
+        get: "/a" response_body: "x"         | method t.S.Call has the response_body "x", which is not a field of t.M
         get: "/other/{m.id}"                 | method t.S.Other has GET /other/{id}, which is also t.S.Call
         get: "/a" additional_bindings { get: "/a" } | method t.S.Call has GET /a, which is also t.S.Call
         get: "/a" additional_bindings { get: "/b" additional_bindings { get: "/c" } } | method t.S.Call has additional_bindings within additional_bindings
@@ -94,7 +94,7 @@ final class BindingReaderTest {
     void whatIsNoDescriptorSetIsRefused() throws Exception {
         assertThatThrownBy(() -> DescriptorFiles.read(new byte[0])).hasMessage("is empty");
         assertThatThrownBy(() -> DescriptorFiles.read("syntax = \"proto3\";".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageStartingWith("is no descriptor set");
+                .hasMessageStartingWith("is not a descriptor set");
         FileDescriptorProto lacking =
                 file("").toBuilder().addDependency("other.proto").build();
         assertThatThrownBy(() -> DescriptorFiles.read(
@@ -108,7 +108,7 @@ final class BindingReaderTest {
         FileDescriptorProto broken = file("").toBuilder().clearMessageType().build();
         assertThatThrownBy(() -> DescriptorFiles.read(
                         FileDescriptorSet.newBuilder().addFile(broken).build().toByteArray()))
-                .hasMessageStartingWith("is not whole: ");
+                .hasMessageStartingWith("is incomplete: ");
     }
 
     /** The examples in the comments of google/api/http.proto. */

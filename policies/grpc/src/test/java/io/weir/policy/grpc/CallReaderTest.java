@@ -86,29 +86,29 @@ final class CallReaderTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        GET  | /v1/books/a?colour=RED             | | query:colour   | is no field of the method
-        GET  | /v1/books/a?page.x=1               | | query:page.x   | is no field of the method
-        GET  | /v1/books/a?name=b                 | | query:name     | is told by the path
-        GET  | /v1/books/a?color=PINK             | | query:color    | is no value of weir.test.Color
-        GET  | /v1/books/a?color=RED&color=RED    | | query:color    | is there twice
-        GET  | /v1/books/a?page.page_size=1&page.pageSize=2 | | query:page.pageSize | is there twice
-        GET  | /v1/books/a?page=1                 | | query:page     | is no single value
-        GET  | /v1/books/a?labels.a=1             | | query:labels.a | is no field of the method
-        GET  | /v1/books/a?labels=1               | | query:labels   | is no single value
-        GET  | /v1/books/a?books=1                | | query:books    | is no single value
-        GET  | /v1/books/a?numbers=1,2            | | query:numbers  | is no whole number of 32 bits
+        GET  | /v1/books/a?colour=RED             | | query:colour   | is not a field of the method
+        GET  | /v1/books/a?page.x=1               | | query:page.x   | is not a field of the method
+        GET  | /v1/books/a?name=b                 | | query:name     | is already set by the path
+        GET  | /v1/books/a?color=PINK             | | query:color    | is not a value of weir.test.Color
+        GET  | /v1/books/a?color=RED&color=RED    | | query:color    | appears twice
+        GET  | /v1/books/a?page.page_size=1&page.pageSize=2 | | query:page.pageSize | appears twice
+        GET  | /v1/books/a?page=1                 | | query:page     | is not a single value
+        GET  | /v1/books/a?labels.a=1             | | query:labels.a | is not a field of the method
+        GET  | /v1/books/a?labels=1               | | query:labels   | is not a single value
+        GET  | /v1/books/a?books=1                | | query:books    | is not a single value
+        GET  | /v1/books/a?numbers=1,2            | | query:numbers  | is not a 32-bit integer
         GET  | /v1/books/a?wrapped=yes            | | query:wrapped  | is neither true nor false
-        GET  | /v1/books/a?since=now              | | query:since    | is no time of RFC 3339
+        GET  | /v1/books/a?since=now              | | query:since    | is not an RFC 3339 timestamp
         GET  | /v1/books/a?by_text=a&by_number=1  | | query:by_number | excludes another field of by
-        GET  | /v1/books/a?token=%zz              | | query:token    | is not encoded as it should be
-        GET  | /v1/books/a?token=%FF              | | query:token    | is not encoded as it should be
-        GET  | /v1/books/a?%FF=1                  | | query:         | is not encoded as it should be
-        GET  | /v1/books/%FF                      | | path:name      | is not encoded as it should be
-        POST | /v1/books:get?name=a               | {} | query:name  | belongs into the body
-        POST | /v1/shelves/1/books?book.title=a   | {} | query:book.title | is told by the body
+        GET  | /v1/books/a?token=%zz              | | query:token    | is not correctly encoded
+        GET  | /v1/books/a?token=%FF              | | query:token    | is not correctly encoded
+        GET  | /v1/books/a?%FF=1                  | | query:         | is not correctly encoded
+        GET  | /v1/books/%FF                      | | path:name      | is not correctly encoded
+        POST | /v1/books:get?name=a               | {} | query:name  | belongs in the body
+        POST | /v1/shelves/1/books?book.title=a   | {} | query:book.title | is already set by the body
         POST | /v1/shelves/1/books                | {"titel":"a"} | /titel | is not a field of weir.test.Book
-        POST | /v1/shelves/1/books                | [] | ``          | is no object
-        POST | /v1/echo                           | {"books":[{"author":{"firstName":1}}]} | /books/0/author/firstName | is no text
+        POST | /v1/shelves/1/books                | [] | ``          | is not an object
+        POST | /v1/echo                           | {"books":[{"author":{"firstName":1}}]} | /books/0/author/firstName | is not a string
         """)
     void whatDoesNotFitIsRefusedWithItsPlace(String method, String target, String body, String place, String detail) {
         Mismatch mismatch = catchThrowableOfType(Mismatch.class, () -> read(READER, method, target, body));

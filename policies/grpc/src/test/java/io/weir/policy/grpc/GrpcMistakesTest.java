@@ -44,8 +44,8 @@ final class GrpcMistakesTest {
             delimiter = '|',
             textBlock =
                     """
-        http/1.1 | web         | "web" calls gRPC, but upstream "up" speaks HTTP/1.1
-        http/1.1 | json        | "json" calls gRPC, but upstream "up" speaks HTTP/1.1
+        http/1.1 | web         | "web" calls gRPC, but upstream "up" uses HTTP/1.1
+        http/1.1 | json        | "json" calls gRPC, but upstream "up" uses HTTP/1.1
         h2       | json, json2 | "json" and "json2" are both of the kind transcode
         h2       | web, web2   | "web" and "web2" are both of the kind grpc-web
         """)

@@ -84,7 +84,7 @@ final class MessageJsonTest {
         {"int32Field": 1.0}                    | {"int32Field":1}                       | without a fraction
         {"int32Field": 1e3}                    | {"int32Field":1000}                    | with an exponent
         {"int32Field": "-2147483648"}          | {"int32Field":-2147483648}             | the least
-        {"uint32Field": 4294967295}            | {"uint32Field":4294967295}             | the most without sign
+        {"uint32Field": 4294967295}            | {"uint32Field":4294967295}             | the most (unsigned)
         {"uint64Field": 18446744073709551615}  | {"uint64Field":"18446744073709551615"} | of 64 bits as a text
         {"int64Field": 9007199254740993}       | {"int64Field":"9007199254740993"}      | exact
         {"int32Field": 0, "boolField": false}  | {}                                     | defaults are left out
@@ -135,60 +135,60 @@ final class MessageJsonTest {
             quoteCharacter = '`',
             textBlock =
                     """
-        []                                   | ``                  | is no object
+        []                                   | ``                  | is not an object
         {"colour": "RED"}                    | /colour             | is not a field of weir.test.Everything
         {"nested": {"x~/y": 1}}              | /nested/x~0~1y      | is not a field of weir.test.Everything
-        {"int32Field": 1.5}                  | /int32Field         | is no whole number of 32 bits
-        {"int32Field": 2147483648}           | /int32Field         | is no whole number of 32 bits
-        {"int32Field": ""}                   | /int32Field         | is no whole number of 32 bits
-        {"int32Field": " 1"}                 | /int32Field         | is no whole number of 32 bits
-        {"int32Field": "0x1"}                | /int32Field         | is no whole number of 32 bits
-        {"int32Field": "1e99999999"}         | /int32Field         | is no whole number of 32 bits
-        {"int32Field": true}                 | /int32Field         | is no whole number of 32 bits
-        {"uint32Field": -1}                  | /uint32Field        | is no whole number of 32 bits without sign
-        {"int64Field": 9223372036854775808}  | /int64Field         | is no whole number of 64 bits
-        {"uint64Field": "18446744073709551616"} | /uint64Field     | is no whole number of 64 bits without sign
-        {"floatField": 1e39}                 | /floatField         | is no number of 32 bits
-        {"doubleField": 1e309}               | /doubleField        | is no number of 64 bits
-        {"doubleField": "inf"}               | /doubleField        | is no number of 64 bits
+        {"int32Field": 1.5}                  | /int32Field         | is not a 32-bit integer
+        {"int32Field": 2147483648}           | /int32Field         | is not a 32-bit integer
+        {"int32Field": ""}                   | /int32Field         | is not a 32-bit integer
+        {"int32Field": " 1"}                 | /int32Field         | is not a 32-bit integer
+        {"int32Field": "0x1"}                | /int32Field         | is not a 32-bit integer
+        {"int32Field": "1e99999999"}         | /int32Field         | is not a 32-bit integer
+        {"int32Field": true}                 | /int32Field         | is not a 32-bit integer
+        {"uint32Field": -1}                  | /uint32Field        | is not a 32-bit integer (unsigned)
+        {"int64Field": 9223372036854775808}  | /int64Field         | is not a 64-bit integer
+        {"uint64Field": "18446744073709551616"} | /uint64Field     | is not a 64-bit integer (unsigned)
+        {"floatField": 1e39}                 | /floatField         | is not a 32-bit number
+        {"doubleField": 1e309}               | /doubleField        | is not a 64-bit number
+        {"doubleField": "inf"}               | /doubleField        | is not a 64-bit number
         {"boolField": "true"}                | /boolField          | is neither true nor false
         {"boolField": 1}                     | /boolField          | is neither true nor false
-        {"stringField": 1}                   | /stringField        | is no text
-        {"stringField": "\\ud800"}           | /stringField        | is no text
-        {"bytesField": "a b"}                | /bytesField         | is no Base64
-        {"bytesField": "+_=="}               | /bytesField         | is no Base64
-        {"color": "PINK"}                    | /color              | is no value of weir.test.Color
-        {"color": 1.5}                       | /color              | is no value of weir.test.Color
-        {"texts": "a"}                       | /texts              | is no array
-        {"texts": ["a", null]}               | /texts/1            | is no text
-        {"books": [{}, {"pages": "x"}]}      | /books/1/pages      | is no whole number of 32 bits
+        {"stringField": 1}                   | /stringField        | is not a string
+        {"stringField": "\\ud800"}           | /stringField        | is not a string
+        {"bytesField": "a b"}                | /bytesField         | is not valid Base64
+        {"bytesField": "+_=="}               | /bytesField         | is not valid Base64
+        {"color": "PINK"}                    | /color              | is not a value of weir.test.Color
+        {"color": 1.5}                       | /color              | is not a value of weir.test.Color
+        {"texts": "a"}                       | /texts              | is not an array
+        {"texts": ["a", null]}               | /texts/1            | is not a string
+        {"books": [{}, {"pages": "x"}]}      | /books/1/pages      | is not a 32-bit integer
         {"books": [null]}                    | /books/0            | is null
-        {"counts": []}                       | /counts             | is no object
-        {"counts": {"a": "b"}}               | /counts/a           | is no whole number of 64 bits
-        {"shelf": {"a": {}}}                 | /shelf/a            | is no whole number of 32 bits
+        {"counts": []}                       | /counts             | is not an object
+        {"counts": {"a": "b"}}               | /counts/a           | is not a 64-bit integer
+        {"shelf": {"a": {}}}                 | /shelf/a            | is not a 32-bit integer
         {"paint": {"yes": "RED"}}            | /paint/yes          | is neither true nor false
         {"choiceText": "a", "choiceBook": {}} | /choiceBook        | excludes another field of choice
-        {"int32_field": 1, "int32Field": 2}  | /int32_field        | is there twice, also as int32Field
-        {"timestamp": "2026-11-25"}          | /timestamp          | is no time of RFC 3339
-        {"timestamp": "2026-11-25T13:00Z"}   | /timestamp          | is no time of RFC 3339
-        {"timestamp": "2026-02-30T13:00:00Z"} | /timestamp         | is no time of RFC 3339
-        {"timestamp": "10000-01-01T00:00:00Z"} | /timestamp        | is no time of RFC 3339
-        {"timestamp": 0}                     | /timestamp          | is no text
-        {"duration": "1"}                    | /duration           | is no duration such as 1.5s
-        {"duration": "1.s"}                  | /duration           | is no duration such as 1.5s
-        {"duration": "1.0000000001s"}        | /duration           | is no duration such as 1.5s
-        {"duration": "315576000001s"}        | /duration           | is no duration such as 1.5s
-        {"duration": "--1s"}                 | /duration           | is no duration such as 1.5s
-        {"mask": "a_b"}                      | /mask               | is no list of fields such as a,b.cD
-        {"mask": "a,,b"}                     | /mask               | is no list of fields such as a,b.cD
-        {"struct": []}                       | /struct             | is no object
-        {"list": {}}                         | /list               | is no array
-        {"wrappedInt32": {"value": 1}}       | /wrappedInt32       | is no whole number of 32 bits
+        {"int32_field": 1, "int32Field": 2}  | /int32_field        | appears twice, also as int32Field
+        {"timestamp": "2026-11-25"}          | /timestamp          | is not an RFC 3339 timestamp
+        {"timestamp": "2026-11-25T13:00Z"}   | /timestamp          | is not an RFC 3339 timestamp
+        {"timestamp": "2026-02-30T13:00:00Z"} | /timestamp         | is not an RFC 3339 timestamp
+        {"timestamp": "10000-01-01T00:00:00Z"} | /timestamp        | is not an RFC 3339 timestamp
+        {"timestamp": 0}                     | /timestamp          | is not a string
+        {"duration": "1"}                    | /duration           | is not a duration such as 1.5s
+        {"duration": "1.s"}                  | /duration           | is not a duration such as 1.5s
+        {"duration": "1.0000000001s"}        | /duration           | is not a duration such as 1.5s
+        {"duration": "315576000001s"}        | /duration           | is not a duration such as 1.5s
+        {"duration": "--1s"}                 | /duration           | is not a duration such as 1.5s
+        {"mask": "a_b"}                      | /mask               | is not a list of fields such as a,b.cD
+        {"mask": "a,,b"}                     | /mask               | is not a list of fields such as a,b.cD
+        {"struct": []}                       | /struct             | is not an object
+        {"list": {}}                         | /list               | is not an array
+        {"wrappedInt32": {"value": 1}}       | /wrappedInt32       | is not a 32-bit integer
         {"empty": {"a": 1}}                  | /empty/a            | is not a field of google.protobuf.Empty
-        {"any": {"a": 1}}                    | /any/@type          | names no type that is known here
-        {"any": {"@type": "weir.test.Book"}} | /any/@type          | names no type that is known here
-        {"any": {"@type": "x/no.Such"}}      | /any/@type          | names no type that is known here
-        {"any": {"@type": "x/weir.test.Book", "pages": ""}} | /any/pages | is no whole number of 32 bits
+        {"any": {"a": 1}}                    | /any/@type          | does not name a known type
+        {"any": {"@type": "weir.test.Book"}} | /any/@type          | does not name a known type
+        {"any": {"@type": "x/no.Such"}}      | /any/@type          | does not name a known type
+        {"any": {"@type": "x/weir.test.Book", "pages": ""}} | /any/pages | is not a 32-bit integer
         {"any": {"@type": "x/google.protobuf.Duration"}} | /any   | is not @type and value
         """)
     void whatDoesNotFitIsRefusedWithItsPlace(String json, String pointer, String detail) {
@@ -238,7 +238,7 @@ final class MessageJsonTest {
                 .build();
         assertThatThrownBy(() -> WRITER.json(outer))
                 .isInstanceOf(MessageWriter.NoJson.class)
-                .hasMessageContaining("too many");
+                .hasMessageContaining("nested too deeply");
     }
 
     /** Values of one field put into another: either it fits, or the mistake is in the field. */

@@ -49,7 +49,9 @@ final class AnswerConversion implements AnswerTranslation {
                     lines.status(),
                     bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
         } else if (lines.coded()) {
-            problem(TransformRefusals.BAD_ANSWER.withDetail("It has a content coding that was not asked for"), to);
+            problem(
+                    TransformRefusals.BAD_ANSWER.withDetail("The response has a content coding that was not requested"),
+                    to);
         } else if (found.streaming().isPresent()) {
             conversion = found;
             stream = new StreamedBody<>(found.streaming().get(), mostBytes, workers, new Side());

@@ -62,7 +62,8 @@ final class BodyStepsReader {
                 : List.of();
         fields.end();
         if (KINDS.stream().filter(fields::has).count() != 1) {
-            fields.mistakes().add(fields.place(), "a step is exactly one edit", "one of " + String.join(", ", KINDS));
+            fields.mistakes()
+                    .add(fields.place(), "a step must have exactly one edit", "one of " + String.join(", ", KINDS));
         }
         return patch.or(() -> merge).or(() -> project).map(edit -> new Step(when, edit));
     }
@@ -142,7 +143,7 @@ final class BodyStepsReader {
                     .orElse(false);
             if (!fields.has("patch")) {
                 if (fields.has("on-failure")) {
-                    fields.mistake("on-failure", "has no meaning here", "on-failure only beside patch");
+                    fields.mistake("on-failure", "has no effect here", "on-failure only with patch");
                 }
                 fields.json("patch");
                 return Optional.empty();
@@ -199,20 +200,20 @@ final class BodyStepsReader {
             if (moves != fields.has("from")) {
                 fields.mistake(
                         "from",
-                        moves ? "is missing" : "has no meaning for " + EnumWords.of(op),
+                        moves ? "is missing" : "has no effect for " + EnumWords.of(op),
                         "from with move and copy");
             }
             if (valued != fields.has("value")) {
                 fields.mistake(
                         "value",
-                        valued ? "is missing" : "has no meaning for " + EnumWords.of(op),
+                        valued ? "is missing" : "has no effect for " + EnumWords.of(op),
                         "value with add, replace, test");
             }
             if (op == Op.MOVE && from.isPresent() && path.startsWith(from.get() + "/")) {
                 fields.mistake("path", "is within from", "another place (RFC 6902 section 4.4)");
             }
             if (op == Op.REMOVE && path.isEmpty()) {
-                fields.mistake("path", "is the whole body, of which nothing would be left", POINTER);
+                fields.mistake("path", "is the whole body, which cannot be removed", POINTER);
             }
         }
     }

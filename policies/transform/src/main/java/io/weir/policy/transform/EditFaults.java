@@ -20,6 +20,6 @@ final class EditFaults {
     }
 
     static BodyFault tooLarge() {
-        return new BodyFault(TOO_LARGE.withDetail("What would be made of it is larger than the route takes"));
+        return new BodyFault(TOO_LARGE.withDetail("The transformed body would exceed the route's limit"));
     }
 }

@@ -136,8 +136,8 @@ final class EditSteps {
                 return projection.project(tree, most, deepest);
             } catch (ProjectionFault e) {
                 throw switch (e.kind()) {
-                    case UNFIT -> EditFaults.of("The projection has no result for it");
-                    case TOO_COSTLY -> EditFaults.of("The projection would take more than it may");
+                    case UNFIT -> EditFaults.of("The projection has no result for this body");
+                    case TOO_COSTLY -> EditFaults.of("The projection exceeded its cost limit");
                     case TOO_LARGE -> EditFaults.tooLarge();
                 };
             }

@@ -117,11 +117,11 @@ final class JsonPatch implements TreeEdit {
         } else if (holder instanceof ArrayNode array) {
             int at = path.last().equals("-") ? array.size() : JsonPointer.index(path.last(), array.size() + 1);
             if (at < 0) {
-                throw EditFaults.ofPatch(index, "the array has no such place");
+                throw EditFaults.ofPatch(index, "the array index is invalid");
             }
             array.insert(at, value);
         } else {
-            throw EditFaults.ofPatch(index, "there is nothing to add it to");
+            throw EditFaults.ofPatch(index, "the parent of the target does not exist");
         }
         return root;
     }

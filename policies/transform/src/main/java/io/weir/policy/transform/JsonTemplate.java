@@ -104,7 +104,7 @@ abstract class JsonTemplate {
                 String text = filling.fill(exchange);
                 return text == null ? null : TextNode.valueOf(text);
             } catch (UnfitValue e) {
-                throw new IllegalStateException("any text can stand in JSON", e);
+                throw new IllegalStateException("a string cannot be encoded as JSON", e);
             }
         }
     }

@@ -82,7 +82,7 @@ final class SoapConversions {
                     return problem(message, requestId);
                 }
                 if (!message.name().isEmpty() && !message.name().equals(soap.answer())) {
-                    throw BodyFault.malformed("Its body is not " + soap.answer());
+                    throw BodyFault.malformed("The SOAP body is not " + soap.answer());
                 }
                 return new Converted(status, JSON, JsonCodec.text(edited(message.value(), edits, status)));
             }
@@ -93,7 +93,7 @@ final class SoapConversions {
         String code = fault.faultCode();
         boolean sender = code.equals("Client") || code.equals("Sender");
         Problem problem = Problem.of(
-                        sender ? BAD_REQUEST : BAD_GATEWAY, "soap-fault", "The backend has answered with a fault")
+                        sender ? BAD_REQUEST : BAD_GATEWAY, "soap-fault", "The upstream returned a SOAP fault")
                 .withDetail(fault.faultReason());
         ObjectNode tree = ProblemText.tree(problem, requestId);
         ObjectNode said = tree.putObject("fault").put("code", code);
@@ -115,7 +115,7 @@ final class SoapConversions {
                 }
                 if (!message.name().equals(soap.operation())
                         || !message.namespace().equals(soap.namespace())) {
-                    throw BodyFault.malformed("Its body is not " + soap.operation() + " of " + soap.namespace());
+                    throw BodyFault.malformed("The SOAP body is not " + soap.operation() + " of " + soap.namespace());
                 }
                 return new Converted(status, JSON, JsonCodec.text(edited(message.value(), edits, status)));
             }
@@ -154,7 +154,7 @@ final class SoapConversions {
         String title = said.path("title").asText("");
         String detail = said.path("detail").asText("");
         String reason =
-                title.isEmpty() ? "The backend answered " + status : detail.isEmpty() ? title : title + ": " + detail;
+                title.isEmpty() ? "The upstream returned " + status : detail.isEmpty() ? title : title + ": " + detail;
         ObjectNode details = JsonNodeFactory.instance.objectNode();
         if (said instanceof ObjectNode object && !object.isEmpty()) {
             details.putObject("problem").put("@xmlns", "urn:ietf:rfc:7807").setAll(object);

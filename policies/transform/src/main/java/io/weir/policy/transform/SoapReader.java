@@ -42,7 +42,7 @@ final class SoapReader {
                 header(fields));
         fields.end();
         if (soap.side() == SoapSide.CLIENT && !soap.header().isEmpty()) {
-            fields.mistake("header", "is for backends that speak SOAP", "side: backend");
+            fields.mistake("header", "applies only to SOAP backends", "side: backend");
         }
         return soap;
     }
@@ -59,7 +59,7 @@ final class SoapReader {
             if (good) {
                 header.put(key, value);
             } else {
-                fields.mistakes().add(place, "is no element with a text", ELEMENT + ", and " + Terms.VALUE);
+                fields.mistakes().add(place, "is not an element with a text", ELEMENT + ", and " + Terms.VALUE);
             }
         });
         return header;

@@ -83,7 +83,7 @@ public final class TransformFilter implements Filter {
                 offer == null ? new NegotiatedAnswer(formats, "", "", changes) : plan(exchange, offer, changes);
         if (plan == null) {
             return TransformRefusals.NOT_ACCEPTABLE.withDetail(
-                    "It can be " + String.join(", ", offer == null ? List.of() : offer.offer()));
+                    "Available media types: " + String.join(", ", offer == null ? List.of() : offer.offer()));
         }
         if (plan.converts()) {
             for (FieldName range : RANGES) {
@@ -122,7 +122,8 @@ public final class TransformFilter implements Filter {
                 return Outcome.CONTINUE;
             }
             exchange.response().addHeader("Accept", "application/json");
-            return deny(exchange, TransformRefusals.WRONG_TYPE.withDetail("It cannot be edited"));
+            return deny(
+                    exchange, TransformRefusals.WRONG_TYPE.withDetail("A body of this media type cannot be edited"));
         }
         BodyFormat wanted = taken == null ? own : BodyFormat.of(taken.to()).orElse(own);
         if (own == wanted && changes.isEmpty()) {

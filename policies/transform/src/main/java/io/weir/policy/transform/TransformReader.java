@@ -52,7 +52,10 @@ final class TransformReader {
         boolean request = transform.request().isPresent();
         boolean response = transform.response().isPresent();
         if (transform.soap().isPresent() && (request || response)) {
-            fields.mistake(request ? "request" : "response", "is beside soap", "soap alone: it says both formats");
+            fields.mistake(
+                    request ? "request" : "response",
+                    "cannot be combined with soap",
+                    "soap alone: it defines both formats");
         } else if (transform.soap().isEmpty() && !request && !response) {
             fields.mistakes().add(fields.place(), "transforms nothing", "request, response or soap");
         }
@@ -127,7 +130,7 @@ final class TransformReader {
                 fields.value(
                                 "delimiter",
                                 TransformReader::delimiter,
-                                "one character that is no letter, digit or quote, e.g. \";\", or tab")
+                                "one character that is not a letter, digit or quote, e.g. \";\", or tab")
                         .orElse(Transform.Csv.DEFAULT.delimiter()),
                 types(fields, Types.TEXT));
         fields.end();

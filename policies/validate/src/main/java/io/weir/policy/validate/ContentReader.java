@@ -88,7 +88,7 @@ final class ContentReader {
             throws SchemaException {
         MediaType type = MediaType.parse(name.toLowerCase(Locale.ROOT));
         if (type == null) {
-            throw new SchemaException(pointer, "is no media type");
+            throw new SchemaException(pointer, "is not a media type");
         }
         ContractTree.Place place = tree.follow(pointer);
         JsonNode schema = place.node().get("schema");
@@ -109,8 +109,8 @@ final class ContentReader {
         if (schema != null && !saysNothing(schema)) {
             throw new SchemaException(
                     at,
-                    "says more of a body than can be checked of " + type.essence()
-                            + "; name it in unchecked to let it pass");
+                    "has constraints that cannot be checked for " + type.essence()
+                            + "; list it in unchecked to skip validation");
         }
         return new Kind(type.essence(), Form.ANY, null);
     }
@@ -182,7 +182,8 @@ final class ContentReader {
             Set<String> plain = new TreeSet<>(array ? types.of(types.items(pointer)) : own);
             plain.remove("null");
             if (array && own.size() > 1 || plain.size() != 1 || !PLAIN.containsAll(plain)) {
-                throw new SchemaException(pointer, "is of types " + own + ", which fields of a form cannot be here");
+                throw new SchemaException(
+                        pointer, "has the types " + own + ", which are not supported for form fields");
             }
             return new FormCheck.Member(array, plain);
         }
@@ -195,9 +196,9 @@ final class ContentReader {
      */
     private record FormCheck(Map<String, Member> members, BodySchema schema, JsonLimits limits) implements BodyCheck {
         private static final Member TEXT = new Member(false, Set.of("string"));
-        private static final Problem BROKEN = Refusals.BAD_BODY.withDetail("The form is not encoded as it should be");
+        private static final Problem BROKEN = Refusals.BAD_BODY.withDetail("The form is not correctly encoded");
         private static final Problem JSON = Refusals.BAD_BODY.withDetail(JsonEncoding.SENT_AS_FORM);
-        private static final Problem TOO_LARGE = Refusals.BAD_BODY.withDetail("The form has more than it may have");
+        private static final Problem TOO_LARGE = Refusals.BAD_BODY.withDetail("The form exceeds the limits");
 
         /**
          * A field of the form.

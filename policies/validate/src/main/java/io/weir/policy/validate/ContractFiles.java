@@ -37,7 +37,7 @@ public final class ContractFiles {
                 ? openApi.source()
                 : ((Validation.Schema) contract).source();
         if (source instanceof JsonSource.InFile file && !Files.isReadable(files.path(file.reference()))) {
-            warnings.add(file.reference() + ": is not there, so it was not checked; each node needs it");
+            warnings.add(file.reference() + ": does not exist, so it was not checked; each node needs it");
             return;
         }
         Faults faults = new Faults();

@@ -84,7 +84,8 @@ final class ContractPaths {
                 byPath.put(path, known);
                 String same = shapes.put(known.template().shape(), path);
                 if (same != null) {
-                    throw new SchemaException(pointer, "is the same as " + same + " but for the names of parameters");
+                    throw new SchemaException(
+                            pointer, "is the same as " + same + " except for the names of parameters");
                 }
             }
             known.operations().put(method, operation);

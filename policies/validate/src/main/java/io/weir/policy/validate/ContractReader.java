@@ -147,7 +147,7 @@ final class ContractReader {
 
     /** What precedes the paths of a description, by its {@code servers}. */
     private static final class ServerPath {
-        private static final String HOW = "; say base-path in the policy";
+        private static final String HOW = "; set base-path in the policy";
 
         private ServerPath() {}
 
@@ -159,7 +159,7 @@ final class ContractReader {
                 String pointer = Pointers.child(Pointers.child("/servers", i), "url");
                 String path = path(servers.get(i).path("url").asText(), pointer);
                 if (found != null && !found.equals(path)) {
-                    throw new SchemaException(pointer, "has another path than the server before" + HOW);
+                    throw new SchemaException(pointer, "has a different path than the previous server" + HOW);
                 }
                 found = path;
             }

@@ -26,7 +26,7 @@ final class ContractTree {
     static ContractTree of(ObjectNode root) throws SchemaException {
         String version = root.path("openapi").asText();
         if (!version.startsWith("3.0.") && !version.startsWith("3.1.")) {
-            throw new SchemaException("/openapi", "is not 3.0 or 3.1 of OpenAPI");
+            throw new SchemaException("/openapi", "is not OpenAPI 3.0 or 3.1");
         }
         JsonNode dialect = root.get("jsonSchemaDialect");
         if (dialect != null && !DIALECTS.contains(dialect.asText())) {
@@ -44,7 +44,7 @@ final class ContractTree {
         String at = pointer;
         for (int i = 0; i < MAX_REFERENCES; i++) {
             if (!(Pointers.find(root, at) instanceof ObjectNode object)) {
-                throw new SchemaException(at, "is no object");
+                throw new SchemaException(at, "is not an object");
             }
             JsonNode reference = object.get("$ref");
             if (reference == null) {
@@ -52,16 +52,16 @@ final class ContractTree {
             }
             at = target(reference.asText(), Pointers.child(at, "$ref"));
         }
-        throw new SchemaException(pointer, "refers to itself, round in a circle");
+        throw new SchemaException(pointer, "is a circular reference");
     }
 
     private String target(String reference, String pointer) throws SchemaException {
         String target = Pointers.of(reference);
         if (target == null) {
-            throw new SchemaException(pointer, "leads out of the document; nothing is fetched");
+            throw new SchemaException(pointer, "is an external reference, which is not supported");
         }
         if (Pointers.find(root, target) == null) {
-            throw new SchemaException(pointer, "leads nowhere");
+            throw new SchemaException(pointer, "cannot be resolved");
         }
         return target;
     }
@@ -71,7 +71,7 @@ final class ContractTree {
         JsonNode list = place.node().path(field);
         String pointer = Pointers.child(place.pointer(), field);
         if (!list.isMissingNode() && !list.isArray()) {
-            throw new SchemaException(pointer, "is no list");
+            throw new SchemaException(pointer, "is not a list");
         }
         List<Place> places = new ArrayList<>();
         for (int i = 0; i < list.size(); i++) {

@@ -76,7 +76,7 @@ final class OlderSchemas {
         JsonNode reference = schema.get("$ref");
         if (reference != null) {
             if (schema.path("nullable").asBoolean()) {
-                faults.warn(pointer, "nullable counts for nothing beside $ref (OpenAPI 3.0), so null is refused");
+                faults.warn(pointer, "nullable is ignored next to $ref (OpenAPI 3.0), so null is rejected");
             }
             schema.retain("$ref");
             String target = Pointers.of(reference.asText());
@@ -97,11 +97,11 @@ final class OlderSchemas {
         for (Iterator<String> names = schema.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!KNOWN.contains(name) && !name.startsWith("x-")) {
-                throw new SchemaException(Pointers.child(pointer, name), "is no keyword of OpenAPI 3.0");
+                throw new SchemaException(Pointers.child(pointer, name), "is not a keyword of OpenAPI 3.0");
             }
         }
         if (schema.path("type").isArray()) {
-            throw new SchemaException(Pointers.child(pointer, "type"), "is a list, which OpenAPI 3.0 has not");
+            throw new SchemaException(Pointers.child(pointer, "type"), "is a list, which OpenAPI 3.0 does not allow");
         }
     }
 
@@ -123,12 +123,11 @@ final class OlderSchemas {
         if (schema.path("nullable").asBoolean()) {
             boolean listed = schema.has("enum") && !hasNull(schema.get("enum"));
             if (listed) {
-                faults.warn(pointer, "nullable beside an enum without null (OpenAPI 3.0): null is refused");
+                faults.warn(pointer, "nullable with an enum that lacks null (OpenAPI 3.0): null is rejected");
             } else if (type == null && (schema.has("allOf") || schema.has("oneOf") || schema.has("anyOf"))) {
                 faults.warn(
                         pointer,
-                        "nullable without type allows nothing (OpenAPI 3.0): null is refused where the schemas beside"
-                                + " it refuse it");
+                        "nullable without type has no effect (OpenAPI 3.0): null is rejected if the sibling schemas reject it");
             }
         }
         if (schema.path("nullable").asBoolean() && type != null) {

@@ -52,9 +52,7 @@ final class OpenApiFilter implements Filter {
         for (Parameter parameter : operation.parameters()) {
             List<String> texts = values.of(parameter);
             faults.addAll(
-                    texts == null
-                            ? List.of(parameter.fault("", "is not encoded as it should be"))
-                            : parameter.check(texts));
+                    texts == null ? List.of(parameter.fault("", "is not correctly encoded")) : parameter.check(texts));
         }
         return faults.size() <= BodySchema.MAX_FAULTS ? faults : faults.subList(0, BodySchema.MAX_FAULTS);
     }

@@ -38,7 +38,7 @@ record Parameter(
     /** @param texts each decoded; where items are not exploded, items already apart */
     List<Fault> check(List<String> texts) {
         if (texts.isEmpty()) {
-            return required ? List.of(fault("", "is needed")) : List.of();
+            return required ? List.of(fault("", "is required")) : List.of();
         }
         if (mayBeEmpty && texts.size() == 1 && texts.get(0).isEmpty()) {
             return List.of();
@@ -49,7 +49,7 @@ record Parameter(
             return faults(items);
         }
         if (texts.size() > 1) {
-            return List.of(fault("", "is there more than once"));
+            return List.of(fault("", "appears more than once"));
         }
         List<Fault> found = List.of();
         for (JsonNode candidate : TextValue.candidates(texts.get(0), types)) {
@@ -64,7 +64,7 @@ record Parameter(
     private List<Fault> faults(JsonNode value) {
         List<Fault> found = schema.check(value, STEPS);
         if (found == null) {
-            return List.of(fault("", "is too costly to look at"));
+            return List.of(fault("", "is too costly to validate"));
         }
         return found.stream().map(inner -> fault(inner.place(), inner.detail())).toList();
     }

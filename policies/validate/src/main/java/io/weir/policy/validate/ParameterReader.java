@@ -31,7 +31,8 @@ final class ParameterReader {
             if (mixed || !PLAIN.containsAll(plain)) {
                 throw new SchemaException(
                         schema,
-                        "is of types " + own + (array ? " of " + plain : "") + ", which parameters cannot be here");
+                        "has the types " + own + (array ? " of " + plain : "")
+                                + ", which are not supported for parameters");
             }
             if (array && in == Parameter.In.COOKIE && exploded) {
                 throw new SchemaException(schema, "is an array in a cookie, which needs explode: false");
@@ -58,7 +59,7 @@ final class ParameterReader {
         String usual = form ? "form" : "simple";
         if (!node.path("style").asText(usual).equals(usual)) {
             throw new SchemaException(
-                    Pointers.child(place.pointer(), "style"), "is not supported; there " + usual + " is");
+                    Pointers.child(place.pointer(), "style"), "is not supported; use " + usual + " here");
         }
         boolean required = node.path("required").asBoolean();
         if (in == Parameter.In.PATH && !required) {

@@ -57,7 +57,7 @@ final class PathTemplate {
         boolean one =
                 open >= 0 && close > open + 1 && text.indexOf('{', open + 1) < 0 && text.indexOf('}', close + 1) < 0;
         if (!one) {
-            throw new SchemaException(pointer, "has more than one parameter in a segment, or a brace alone");
+            throw new SchemaException(pointer, "has more than one parameter in a segment, or an unmatched brace");
         }
         return new Segment(
                 encoded(text.substring(0, open)), text.substring(open + 1, close), encoded(text.substring(close + 1)));

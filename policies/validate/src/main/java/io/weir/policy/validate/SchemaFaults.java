@@ -21,7 +21,7 @@ final class SchemaFaults {
             case "additionalProperties", "unevaluatedProperties" -> extra(pointer, property);
             case "items", "unevaluatedItems" -> fault(item(pointer, error.getIndex()), "is not expected");
             case "false" -> fault(pointer, "is not expected");
-            default -> fault(pointer, "does not keep to " + keyword + rule(error.getSchemaNode()));
+            default -> fault(pointer, "violates " + keyword + rule(error.getSchemaNode()));
         };
     }
 
@@ -39,7 +39,7 @@ final class SchemaFaults {
 
     /** The name of a member that the schema asks for. */
     private static String quoted(@Nullable String property) {
-        return property == null ? "that it needs" : "\"" + property + "\"";
+        return property == null ? "that is required" : "\"" + property + "\"";
     }
 
     /** What the keyword says, where that is short: a word or a list of them. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class SchemaReview {
     private static final Map<String, String> OUTDATED = Map.of(
             "dependencies", "dependentRequired or dependentSchemas",
-            "additionalItems", "items beside prefixItems",
+            "additionalItems", "items with prefixItems",
             "$recursiveRef", "$dynamicRef",
             "$recursiveAnchor", "$dynamicAnchor");
     private static final int MAX_SCHEMAS = 20_000;
@@ -51,7 +51,7 @@ final class SchemaReview {
         for (String keyword : List.of("$anchor", "$dynamicAnchor")) {
             JsonNode anchor = node.isObject() ? node.get(keyword) : null;
             if (anchor != null && anchor.isTextual() && anchors.put(anchor.textValue(), pointer) != null) {
-                throw new SchemaException(Pointers.child(pointer, keyword), "the anchor is there twice");
+                throw new SchemaException(Pointers.child(pointer, keyword), "the anchor appears twice");
             }
         }
         if (node instanceof ObjectNode object) {
@@ -82,7 +82,7 @@ final class SchemaReview {
     private void meta(String pointer) throws SchemaException {
         JsonNode schema = Pointers.find(document, pointer);
         if (schema == null) {
-            throw new SchemaException(pointer, "there is nothing");
+            throw new SchemaException(pointer, "does not exist");
         }
         if (!seen.contains(pointer)) {
             MetaSchema.check(schema, pointer);
@@ -125,7 +125,7 @@ final class SchemaReview {
         }
         if (schema.remove("$id") != null && !pointer.isEmpty()) {
             throw new SchemaException(
-                    Pointers.child(pointer, "$id"), "schemas within a schema cannot have an identity of their own");
+                    Pointers.child(pointer, "$id"), "nested schemas cannot have their own identifier");
         }
     }
 
@@ -172,12 +172,12 @@ final class SchemaReview {
 
     private String target(String reference, String pointer) throws SchemaException {
         if (!reference.startsWith("#")) {
-            throw new SchemaException(pointer, "leads out of the document; nothing is fetched");
+            throw new SchemaException(pointer, "is an external reference, which is not supported");
         }
         @Nullable String target = Pointers.of(reference);
         String found = target == null ? anchors.get(reference.substring(1)) : target;
         if (found == null || Pointers.find(document, found) == null) {
-            throw new SchemaException(pointer, "leads nowhere");
+            throw new SchemaException(pointer, "cannot be resolved");
         }
         return found;
     }
@@ -205,13 +205,14 @@ final class SchemaReview {
             Steps steps = new Steps(STEPS, 1);
             boolean ended = steps.take(() -> Loaded.SCHEMA.validate(steps, schema));
             if (!ended) {
-                throw new SchemaException(pointer, "is too large to be looked over");
+                throw new SchemaException(pointer, "is too large to check");
             }
             for (Error error : steps.found()) {
                 String at = error.getInstanceLocation().toString();
                 throw new SchemaException(
                         pointer + at,
-                        "is no JSON Schema 2020-12: " + SchemaFaults.of(error).detail());
+                        "is not valid JSON Schema 2020-12: "
+                                + SchemaFaults.of(error).detail());
             }
         }
     }
@@ -248,7 +249,7 @@ final class SchemaReview {
                 }
                 String next = rest.next();
                 if (open.containsKey(next)) {
-                    throw new SchemaException(next, "refers to itself, round in a circle");
+                    throw new SchemaException(next, "is a circular reference");
                 }
                 if (!done.contains(next)) {
                     enter(next, open, way);

@@ -19,7 +19,7 @@ final class SchemaTypes {
     Set<String> of(String pointer) throws SchemaException {
         Set<String> types = find(pointer);
         if (types == null) {
-            throw new SchemaException(pointer, "does not say of which type it is");
+            throw new SchemaException(pointer, "does not declare its type");
         }
         return types;
     }
@@ -33,7 +33,7 @@ final class SchemaTypes {
         if (schema != null && schema.has("$ref")) {
             return items(schema.get("$ref").asText().substring(1));
         }
-        throw new SchemaException(pointer, "does not say what its items are");
+        throw new SchemaException(pointer, "does not declare the type of its items");
     }
 
     private @Nullable Set<String> find(String pointer) {

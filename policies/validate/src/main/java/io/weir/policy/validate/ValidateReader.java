@@ -35,7 +35,7 @@ final class ValidateReader {
         belongs(fields, "unchecked", "openapi");
         if (schema.isEmpty() && openapi.isEmpty() && fields.has("formats")) {
             fields.tree("formats");
-            fields.mistake("formats", "is without a schema", "schema or openapi beside it");
+            fields.mistake("formats", "requires a schema", "schema or openapi as well");
         }
         fields.later("responses").end();
         oneContract(fields);
@@ -54,7 +54,7 @@ final class ValidateReader {
     private static void belongs(Fields fields, String field, String to) {
         if (fields.has(field) && !fields.has(to)) {
             fields.tree(field);
-            fields.mistake(field, "is without " + to, to + " beside it");
+            fields.mistake(field, "requires " + to, to + " as well");
         }
     }
 

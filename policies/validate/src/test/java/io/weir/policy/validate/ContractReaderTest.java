@@ -53,11 +53,11 @@ final class ContractReaderTest {
             { parameters: [{ name: a, in: body, schema: {} }] }                             | is not path, query, header or cookie
             { parameters: [{ name: a, in: query }] }                                        | has no schema
             { parameters: [{ name: a, in: query, content: { application/json: {} } }] }     | content in its place is not supported
-            { parameters: [{ name: a, in: query, schema: {} }] }                            | does not say of which type
-            { parameters: [{ name: a, in: query, schema: { type: object } }] }              | is of types [object]
-            { parameters: [{ name: a, in: query, schema: { type: array } }] }               | does not say what its items are
+            { parameters: [{ name: a, in: query, schema: {} }] }                            | does not declare its type
+            { parameters: [{ name: a, in: query, schema: { type: object } }] }              | has the types [object]
+            { parameters: [{ name: a, in: query, schema: { type: array } }] }               | does not declare the type of its items
             { parameters: [{ name: a, in: query, schema: { type: array, items: { type: array, items: {} } } }] } | of [array]
-            { parameters: [{ name: a, in: query, schema: { type: [array, string], items: { type: string } } }] } | is of types [array, string]
+            { parameters: [{ name: a, in: query, schema: { type: [array, string], items: { type: string } } }] } | has the types [array, string]
             { parameters: [{ name: a, in: query, style: deepObject, schema: { type: string } }] } | /style: is not supported
             { parameters: [{ name: a, in: query, style: pipeDelimited, schema: { type: string } }] } | /style: is not supported
             { parameters: [{ name: a, in: cookie, schema: { type: array, items: { type: string } } }] } | needs explode: false
@@ -65,21 +65,21 @@ final class ContractReaderTest {
             { parameters: [{ name: p, in: path, schema: { type: string } }] }               | not required: true
             { parameters: [{ name: a, in: query, schema: { type: string } }, { name: a, in: query, schema: { type: string } }] } | has a parameter twice
             { parameters: [{ name: a, in: query, schema: { type: string, pattern: "(a)\\\\1" } }] } | cannot be matched safely
-            { parameters: [{ $ref: "other.yaml#/a" }] }                                     | leads out of the document
-            { parameters: [{ $ref: "#/components/parameters/None" }] }                      | leads nowhere
-            { parameters: [1] }                                                             | is no object
-            { parameters: {} }                                                              | is no list
+            { parameters: [{ $ref: "other.yaml#/a" }] }                                     | is an external reference
+            { parameters: [{ $ref: "#/components/parameters/None" }] }                      | cannot be resolved
+            { parameters: [1] }                                                             | is not an object
+            { parameters: {} }                                                              | is not a list
             { servers: [] }                                                                 | servers of a single path
             { requestBody: {} }                                                             | names no media type
-            { requestBody: { content: { json: {} } } }                                      | is no media type
-            { requestBody: { content: { application/xml: { schema: { type: object } } } } } | name it in unchecked
-            { requestBody: { content: { "*/*": { schema: { type: object } } } } }           | name it in unchecked
-            { requestBody: { content: { application/x-www-form-urlencoded: { schema: { properties: { a: { type: object } } } } } } } | which fields of a form cannot be
-            { requestBody: { content: { application/x-www-form-urlencoded: { schema: { properties: { a: {} } } } } } } | does not say of which type
+            { requestBody: { content: { json: {} } } }                                      | is not a media type
+            { requestBody: { content: { application/xml: { schema: { type: object } } } } } | list it in unchecked
+            { requestBody: { content: { "*/*": { schema: { type: object } } } } }           | list it in unchecked
+            { requestBody: { content: { application/x-www-form-urlencoded: { schema: { properties: { a: { type: object } } } } } } } | not supported for form fields
+            { requestBody: { content: { application/x-www-form-urlencoded: { schema: { properties: { a: {} } } } } } } | does not declare its type
             { requestBody: { content: { application/x-www-form-urlencoded: { schema: {}, encoding: {} } } } } | /encoding: is not supported
-            { requestBody: { content: { application/json: { schema: { type: strong } } } } } | is no JSON Schema
-            { requestBody: { content: { application/json: { schema: { $ref: "#/components/schemas/Loop" } } } } } | refers to itself
-            { requestBody: { content: { application/json: { schema: { $ref: "https://a/b" } } } } } | leads out of the document
+            { requestBody: { content: { application/json: { schema: { type: strong } } } } } | is not valid JSON Schema
+            { requestBody: { content: { application/json: { schema: { $ref: "#/components/schemas/Loop" } } } } } | is a circular reference
+            { requestBody: { content: { application/json: { schema: { $ref: "https://a/b" } } } } } | is an external reference
             """)
     void whatCannotBeCheckedIsRefused(String operation, String message) {
         assertThatThrownBy(() -> read(get("3.1", operation)))
@@ -94,15 +94,15 @@ final class ContractReaderTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            { openapi: 2.0.0, paths: { /a: {} } }                               | #/openapi: is not 3.0 or 3.1
-            { swagger: "2.0", paths: { /a: {} } }                               | #/openapi: is not 3.0 or 3.1
+            { openapi: 2.0.0, paths: { /a: {} } }                               | #/openapi: is not OpenAPI 3.0 or 3.1
+            { swagger: "2.0", paths: { /a: {} } }                               | #/openapi: is not OpenAPI 3.0 or 3.1
             { openapi: 3.1.0 }                                                  | #/paths: describes no path
             { openapi: 3.1.0, paths: { a: { get: {} } } }                       | does not begin with a slash
             { openapi: 3.1.0, paths: { "/{a}{b}": { get: {} } } }               | more than one parameter in a segment
-            { openapi: 3.1.0, paths: { "/{a": { get: {} } } }                   | or a brace alone
+            { openapi: 3.1.0, paths: { "/{a": { get: {} } } }                   | or an unmatched brace
             { openapi: 3.1.0, jsonSchemaDialect: "https://a/b", paths: { /a: {} } } | #/jsonSchemaDialect
             { openapi: 3.1.0, servers: [{ url: "https://{h}/{v}" }], paths: { /a: { get: {} } } } | has a path that is not fixed
-            { openapi: 3.1.0, servers: [{ url: /a }, { url: /b }], paths: { /a: { get: {} } } } | has another path
+            { openapi: 3.1.0, servers: [{ url: /a }, { url: /b }], paths: { /a: { get: {} } } } | has a different path
             { openapi: 3.1.0, servers: [{ url: v1 }], paths: { /a: { get: {} } } } | is neither a URL nor a path
             """)
     void aDescriptionThatCannotBeUsedIsRefused(String document, String message) {
@@ -116,7 +116,7 @@ final class ContractReaderTest {
         String parameter = "parameters: [{ name: %s, in: path, required: true, schema: { type: string } }]";
         String paths = "{ openapi: 3.1.0, paths: { \"/{a}\": { get: { " + parameter.formatted("a")
                 + " } }, \"/{b}\": { get: { " + parameter.formatted("b") + " } } } }";
-        assertThatThrownBy(() -> read(paths)).hasMessageContaining("but for the names of parameters");
+        assertThatThrownBy(() -> read(paths)).hasMessageContaining("except for the names of parameters");
     }
 
     @ParameterizedTest(name = "{0} {1}: {2}")
@@ -173,10 +173,10 @@ final class ContractReaderTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            { const: 1 }                   | /const: is no keyword of OpenAPI 3.0
-            { patternProperties: {} }      | /patternProperties: is no keyword of OpenAPI 3.0
+            { const: 1 }                   | /const: is not a keyword of OpenAPI 3.0
+            { patternProperties: {} }      | /patternProperties: is not a keyword of OpenAPI 3.0
             { type: [string, integer] }    | /type: is a list
-            { $ref: "a.yaml#/b" }          | leads out of the document
+            { $ref: "a.yaml#/b" }          | is an external reference
             """)
     void whatOpenApi30DoesNotHaveIsRefused(String schema, String message) {
         assertThatThrownBy(() -> read(
@@ -211,6 +211,6 @@ final class ContractReaderTest {
         assertThat(faults.warnings())
                 .singleElement()
                 .asString()
-                .contains("#/components/schemas/A/properties/r: nullable beside an enum without null");
+                .contains("#/components/schemas/A/properties/r: nullable with an enum that lacks null");
     }
 }

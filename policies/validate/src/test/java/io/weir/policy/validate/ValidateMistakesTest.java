@@ -29,16 +29,16 @@ final class ValidateMistakesTest {
         { schema: "env:SCHEMA" }                           | .schema             | file:PATH
         { schema: [] }                                     | .schema             | is a list
         { schema: { const: yes } }                         | .schema.const       | a text in quotes
-        { schema: { enum: [0x10] } }                       | .schema.enum[0]     | a number of JSON
-        { schema: { enum: [12:30] } }                      | .schema.enum[0]     | a number of JSON
-        { schema: { maximum: .inf } }                      | .schema.maximum     | a number of JSON
+        { schema: { enum: [0x10] } }                       | .schema.enum[0]     | a JSON number
+        { schema: { enum: [12:30] } }                      | .schema.enum[0]     | a JSON number
+        { schema: { maximum: .inf } }                      | .schema.maximum     | a JSON number
         { schema: {}, openapi: {} }                        |                     | has a schema and openapi
-        { schema: {}, base-path: / }                       | .base-path          | is without openapi
-        { openapi: {}, required: true }                    | .required           | is without schema
+        { schema: {}, base-path: / }                       | .base-path          | requires openapi
+        { openapi: {}, required: true }                    | .required           | requires schema
         { openapi: {}, base-path: v1 }                     | .base-path          | "v1"
         { openapi: {}, base-path: /v1/ }                   | .base-path          | "/v1/"
         { openapi: {}, unchecked: [form] }                 | .unchecked[0]       | "form"
-        { json: {}, formats: true }                        | .formats            | is without a schema
+        { json: {}, formats: true }                        | .formats            | requires a schema
         { schema: {}, formats: some }                      | .formats            | "some"
         { openapi: {}, responses: true }                   | .responses          | is not supported yet
         """)
@@ -78,7 +78,7 @@ final class ValidateMistakesTest {
             delimiter = '|',
             textBlock =
                     """
-        {"a": 1, "a": 2}  | c.yaml:1:10: a: is there twice
+        {"a": 1, "a": 2}  | c.yaml:1:10: a: appears twice
         {"a": 1           | c.yaml:1:
         - a               | c.yaml:1:1: is a list (expected a mapping)
         a: yes            | c.yaml:1:4: a: is "yes"

@@ -51,7 +51,7 @@ public record ContractSource(String label, ObjectNode tree) {
         if (tree instanceof ObjectNode object) {
             return object;
         }
-        throw new IllegalStateException("what was written as a JSON object is one");
+        throw new IllegalStateException("a generated JSON object cannot be parsed");
     }
 
     /** Why the contract cannot be used. */

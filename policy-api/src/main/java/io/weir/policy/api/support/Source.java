@@ -48,7 +48,7 @@ interface Source {
             case API_NAME -> exchange -> exchange.route().api();
             case API_VERSION -> exchange -> exchange.route().version();
             case RESPONSE_HEADER, RESPONSE_STATUS ->
-                throw new IllegalArgumentException("{" + variable + "} is of the answer");
+                throw new IllegalArgumentException("{" + variable + "} is a response variable");
         };
     }
 

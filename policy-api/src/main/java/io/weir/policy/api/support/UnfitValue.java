@@ -17,7 +17,7 @@ public final class UnfitValue extends Exception {
 
     /** It would be a control character in a field, say. */
     static UnfitValue of(Template.Filled part) {
-        return new UnfitValue(UNFIT.withDetail(part.variable() + " has a value that cannot stand there"));
+        return new UnfitValue(UNFIT.withDetail(part.variable() + " has a value that is not allowed in this position"));
     }
 
     /** Without it there is no path. */
@@ -27,7 +27,7 @@ public final class UnfitValue extends Exception {
 
     /** It would lead elsewhere. */
     public static UnfitValue ofPath() {
-        return new UnfitValue(UNFIT.withDetail("The path would lead elsewhere"));
+        return new UnfitValue(UNFIT.withDetail("The rewritten path would point to another resource"));
     }
 
     /** For the client; never says the value. */

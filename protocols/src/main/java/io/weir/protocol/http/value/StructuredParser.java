@@ -31,7 +31,7 @@ final class StructuredParser {
         private static final long serialVersionUID = 1L;
 
         Malformed() {
-            super("is no structured field", null, false, false);
+            super("is not a structured field", null, false, false);
         }
     }
 

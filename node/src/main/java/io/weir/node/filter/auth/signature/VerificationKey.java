@@ -158,7 +158,7 @@ public final class VerificationKey {
                 throw new IOException(algorithm.word() + " needs an " + wanted + " key, and it is " + kind);
             }
             if (key.getAlgorithm().equals("RSASSA-PSS") && algorithm != SignatureAlgorithm.RSA_PSS_SHA512) {
-                throw new IOException("it says that it is for RSASSA-PSS alone, and not for " + algorithm.word());
+                throw new IOException("the key is restricted to RSASSA-PSS and cannot be used for " + algorithm.word());
             }
             if (key instanceof RSAPublicKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
                 throw new IOException("the RSA key is shorter than " + MIN_RSA_BITS + " bits");
@@ -176,9 +176,9 @@ public final class VerificationKey {
                     return new JcaPEMKeyConverter().getPublicKey(info);
                 }
             } catch (PEMException | RuntimeException unusable) {
-                throw new IOException("it is no public key in PEM", unusable);
+                throw new IOException("it is not a public key in PEM", unusable);
             }
-            throw new IOException("it is no public key in PEM");
+            throw new IOException("it is not a public key in PEM");
         }
 
         private static String kind(PublicKey key) {

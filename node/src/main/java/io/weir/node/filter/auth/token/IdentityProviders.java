@@ -127,7 +127,7 @@ public final class IdentityProviders implements ProviderCounters {
      */
     public Logins logins(Credential.Oidc oidc) {
         if (!sealing.isPossible()) {
-            throw new StagingException("sessions of browsers have to be sealed. " + Sealing.HOW);
+            throw new StagingException("browser sessions must be encrypted. " + Sealing.HOW);
         }
         check(oidc.clientSecret());
         KeySource source = source(oidc.issuer(), oidc.keys());

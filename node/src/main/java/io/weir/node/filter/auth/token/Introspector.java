@@ -125,7 +125,7 @@ final class Introspector implements TokenJudge {
         asking.decrementAndGet();
         counters.count(!(outcome instanceof Outcome.Unknown));
         if (outcome instanceof Outcome.Unknown) {
-            complain(failure == null ? "what it answers is no introspection" : KeySource.reason(failure));
+            complain(failure == null ? "the introspection response is invalid" : KeySource.reason(failure));
         }
         List<Consumer<Outcome>> waiting = asked.remove(ByteBuffer.wrap(hash));
         if (waiting != null) {

@@ -173,7 +173,7 @@ final class KeySource implements Keys {
             cause = cause.getCause();
         }
         if (cause == null) {
-            return "nothing came";
+            return "no response";
         }
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     }

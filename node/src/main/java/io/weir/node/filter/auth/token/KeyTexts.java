@@ -37,7 +37,7 @@ final class KeyTexts {
         String start = new String(text, 0, Math.min(text.length, 4096), StandardCharsets.US_ASCII);
         List<VerifyingKey> keys = start.contains("-----BEGIN ") ? pem(text) : jwkSet(text);
         if (keys.isEmpty()) {
-            throw new IOException("there is no key in it that can be used");
+            throw new IOException("it contains no usable key");
         }
         return new KeySet(keys);
     }

@@ -40,6 +40,6 @@ final class LoginStates {
                         + Randoms.text(RANDOM_LENGTH).substring(0, RANDOM_LENGTH);
             }
         }
-        throw new IllegalStateException("there is a size for every length");
+        throw new IllegalStateException("no size fits this length");
     }
 }

@@ -51,7 +51,7 @@ public final class Logins {
         /** Never the code. */
         @Override
         public String toString() {
-            return "an answer of an issuer";
+            return "a response of an issuer";
         }
     }
 

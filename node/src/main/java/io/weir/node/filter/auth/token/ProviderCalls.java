@@ -88,7 +88,7 @@ final class ProviderCalls {
         private final int status;
 
         BadStatus(URI uri, int status) {
-            super(uri + " answers " + status);
+            super(uri + " returned " + status);
             this.status = status;
         }
     }

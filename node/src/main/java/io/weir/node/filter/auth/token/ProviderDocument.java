@@ -26,13 +26,13 @@ record ProviderDocument(
     static ProviderDocument read(byte[] text, String issuer) throws IOException {
         Map<String, Object> document = StrictJson.object(text);
         if (document == null) {
-            throw new IOException("it is no JSON object");
+            throw new IOException("it is not a JSON object");
         }
         if (!issuer.equals(document.get("issuer"))) {
-            throw new IOException("it is not of the issuer " + issuer);
+            throw new IOException("it does not belong to the issuer " + issuer);
         }
         return new ProviderDocument(
-                uri(document, "jwks_uri").orElseThrow(() -> new IOException("it names no jwks_uri that can be used")),
+                uri(document, "jwks_uri").orElseThrow(() -> new IOException("it has no usable jwks_uri")),
                 uri(document, "authorization_endpoint"),
                 uri(document, "token_endpoint"),
                 uri(document, "introspection_endpoint"),

@@ -99,8 +99,7 @@ final class Redemption {
         if (refreshToken.isEmpty() && policy.session().refresh().isPresent() && !warned) {
             warned = true;
             LOG.warn(
-                    "{} gives no refresh token, so sessions end after session.refresh: ask for the scope"
-                            + " offline_access",
+                    "{} issues no refresh token, so sessions end after session.refresh: request the scope offline_access",
                     policy.issuer());
         }
         String cookie = sessions.begin(KeptClaims.of(policy, claims, scope), refreshToken);

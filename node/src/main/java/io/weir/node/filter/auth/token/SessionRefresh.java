@@ -162,7 +162,7 @@ final class SessionRefresh {
     private CompletionStage<Refreshed> refreshed(SessionToken session, HttpCalls.Reply reply, Executor loop) {
         Map<String, Object> answer = StrictJson.object(reply.body());
         if (answer == null) {
-            return CompletableFuture.failedFuture(new IOException("what it answers is no token"));
+            return CompletableFuture.failedFuture(new IOException("the token response is invalid"));
         }
         String next = Claims.text(answer, "refresh_token");
         String token = next.isEmpty() ? session.refreshToken() : next;
@@ -210,7 +210,7 @@ final class SessionRefresh {
         return calls.send(call, policy.keys().trust()).thenApply(reply -> {
             Map<String, Object> claims = reply.status() == 200 ? StrictJson.object(reply.body()) : null;
             if (claims == null) {
-                throw new CompletionException(new IOException(userInfo.get() + " answers " + reply.status()));
+                throw new CompletionException(new IOException(userInfo.get() + " returned " + reply.status()));
             }
             return claims;
         });
@@ -226,7 +226,7 @@ final class SessionRefresh {
             if (outcome instanceof Outcome.Good good) {
                 return good.token().claims();
             }
-            throw new CompletionException(new IOException("its ID token is not good"));
+            throw new CompletionException(new IOException("its ID token is invalid"));
         });
     }
 }

@@ -207,7 +207,7 @@ public final class Sessions {
             try (DeflaterOutputStream packing = new DeflaterOutputStream(out, deflater)) {
                 packing.write(object);
             } catch (IOException impossible) {
-                throw new UncheckedIOException("memory can be written", impossible);
+                throw new UncheckedIOException("writing to memory failed", impossible);
             } finally {
                 deflater.end();
             }

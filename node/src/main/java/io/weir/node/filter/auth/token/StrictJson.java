@@ -33,7 +33,7 @@ final class StrictJson {
         try {
             return MAPPER.writeValueAsBytes(object);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("values of JSON can be written", e);
+            throw new IllegalStateException("a JSON value cannot be serialized", e);
         }
     }
 

@@ -76,7 +76,7 @@ final class VerifyingKey {
         try {
             return new ECDSAVerifier(key);
         } catch (JOSEException e) {
-            throw new IllegalStateException("its curve was looked at", e);
+            throw new IllegalStateException("the validated key has an unsupported curve", e);
         }
     }
 
@@ -102,7 +102,7 @@ final class VerifyingKey {
             MACVerifier verifier = new MACVerifier(secret);
             return new VerifyingKey("", algorithms, secret.clone(), token -> verify(verifier, token), true);
         } catch (JOSEException e) {
-            throw new IllegalStateException("its length was looked at", e);
+            throw new IllegalStateException("the validated key has an unsupported length", e);
         }
     }
 

@@ -84,12 +84,12 @@ final class VerificationKeyTest {
                 .replace("PUBLIC", "PRIVATE")
                 .getBytes(StandardCharsets.US_ASCII);
         assertThatThrownBy(() -> read(SignatureAlgorithm.ECDSA_P256_SHA256, text))
-                .hasMessage("it is no public key in PEM");
+                .hasMessage("it is not a public key in PEM");
         byte[] other = pem(curve("secp521r1").getPublic().getEncoded());
         assertThatThrownBy(() -> read(SignatureAlgorithm.ECDSA_P384_SHA384, other))
                 .hasMessage("ecdsa-p384-sha384 needs an EC P-384 key, and it is EC P-521");
         assertThatThrownBy(() -> read(SignatureAlgorithm.ED25519, "rubbish".getBytes(StandardCharsets.US_ASCII)))
-                .hasMessage("it is no public key in PEM");
+                .hasMessage("it is not a public key in PEM");
         assertThatThrownBy(() -> read(SignatureAlgorithm.HMAC_SHA256, new byte[31]))
                 .hasMessage("the secret is shorter than 32 bytes");
     }

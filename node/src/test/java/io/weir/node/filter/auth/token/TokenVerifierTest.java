@@ -206,7 +206,7 @@ class TokenVerifierTest {
                         Base64URL.encode("{\"alg\":\"none\"}") + "." + parts[1] + "." + parts[2]),
                 forged("None in another case", EC.sign(Map.of("alg", "nOnE"), claims())),
                 forged("no algorithm", EC.signParts("{\"kid\":\"ec\"}", json)),
-                forged("an algorithm that is no text", EC.signParts("{\"alg\":[\"ES256\"],\"kid\":\"ec\"}", json)),
+                forged("an algorithm that is not a string", EC.signParts("{\"alg\":[\"ES256\"],\"kid\":\"ec\"}", json)),
                 forged(
                         "a public key (DER) taken for a secret",
                         TestKey.signWithSecret(publicKey, "HS256", "{\"alg\":\"HS256\",\"kid\":\"rsa\"}", json)),

@@ -20,7 +20,7 @@ public final class Holding {
     public static <T> boolean leave(AtomicIntegerFieldUpdater<T> holders, T of) {
         int left = holders.decrementAndGet(of);
         if (left < 0) {
-            throw new IllegalStateException("let go more often than held");
+            throw new IllegalStateException("released more often than retained");
         }
         return left == 0;
     }

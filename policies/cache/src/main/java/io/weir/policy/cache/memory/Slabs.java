@@ -89,7 +89,7 @@ public final class Slabs {
         ByteBuffer slab = slab(block);
         int size = Block.size(slab, at(block));
         if (Block.isFree(slab, at(block))) {
-            throw new IllegalStateException("given back twice");
+            throw new IllegalStateException("freed twice");
         }
         used -= size;
         int previous = Block.previous(slab, at(block));
@@ -156,7 +156,7 @@ public final class Slabs {
     public ByteBuffer slab(long address) {
         ByteBuffer slab = slabs[(int) (address >>> 32)];
         if (slab == null) {
-            throw new IllegalStateException("a block of a slab that is gone");
+            throw new IllegalStateException("the block's slab was already freed");
         }
         return slab;
     }
@@ -224,7 +224,7 @@ public final class Slabs {
             try {
                 clean.invoke(UNSAFE, memory);
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("a slab could not be given back", e);
+                throw new IllegalStateException("a slab could not be freed", e);
             }
         }
     }

@@ -25,10 +25,10 @@ final class TemplateParser {
         String verb = "";
         if (at < text.length() && text.charAt(at) == ':') {
             at++;
-            verb = literal("has no verb behind its colon");
+            verb = literal("has no verb after its colon");
         }
         if (at < text.length()) {
-            throw wrong("has \"" + text.charAt(at) + "\" where nothing more may stand");
+            throw wrong("has an unexpected \"" + text.charAt(at) + "\" after its end");
         }
         return new PathTemplate(segments, verb, variables);
     }
@@ -43,7 +43,7 @@ final class TemplateParser {
 
     private void segment(boolean inVariable) throws Malformed {
         if (!segments.isEmpty() && segments.get(segments.size() - 1) == Wild.REST) {
-            throw wrong("has something behind **, which takes everything");
+            throw wrong("has a segment after **, which must be last");
         }
         if (text.startsWith("**", at)) {
             at += 2;
@@ -71,7 +71,7 @@ final class TemplateParser {
         } else {
             segments.add(Wild.ONE);
         }
-        expect('}', "has a variable that does not end");
+        expect('}', "has an unclosed variable");
         if (variables.stream().anyMatch(known -> known.field().equals(field))) {
             throw wrong("has " + field + " twice");
         }
@@ -95,7 +95,7 @@ final class TemplateParser {
             at++;
         }
         if (at == start) {
-            throw wrong("has no field's name where one is expected");
+            throw wrong("lacks a field name");
         }
     }
 

@@ -33,7 +33,7 @@ public final class BodyFault extends Exception {
 
     static BodyFault charset(String name) {
         return new BodyFault(Problem.of(415, "unsupported-media-type", "Unsupported media type")
-                .withDetail("Its charset " + name + " is not known here"));
+                .withDetail("The charset " + name + " is not supported"));
     }
 
     public Problem problem() {

@@ -36,7 +36,7 @@ public final class CborCodec implements Codec {
         try (JsonGenerator cbor = FACTORY.createGenerator(out)) {
             write(cbor, tree);
         } catch (IOException e) {
-            throw BodyFault.unconvertible("It has no form in CBOR");
+            throw BodyFault.unconvertible("The body cannot be represented in CBOR");
         }
         return out.toByteArray();
     }

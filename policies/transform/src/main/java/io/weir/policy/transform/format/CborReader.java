@@ -45,17 +45,17 @@ final class CborReader {
             throw endsTooEarly();
         }
         if (in.hasRemaining()) {
-            throw BodyFault.malformed("Something follows after its end");
+            throw BodyFault.malformed("The body has trailing data");
         }
         return tree.tree();
     }
 
     private static BodyFault endsTooEarly() {
-        return BodyFault.malformed("It ends too early");
+        return BodyFault.malformed("The body is truncated");
     }
 
     private static BodyFault noCbor() {
-        return BodyFault.malformed("It is no CBOR");
+        return BodyFault.malformed("The body is not valid CBOR");
     }
 
     private int unsigned() {
@@ -184,7 +184,7 @@ final class CborReader {
     /** Big numbers (§3.4.3, §3.4.4); of other tags what they are on. */
     private void tagged(long tag, int tags) throws BodyFault {
         if (tags > MAX_TAGS) {
-            throw BodyFault.malformed("It has more than " + MAX_TAGS + " tags on one item");
+            throw BodyFault.malformed("The body has more than " + MAX_TAGS + " tags on one item");
         }
         int head = unsigned();
         if ((tag == 2 || tag == 3) && head >> 5 == BYTES) {
@@ -231,13 +231,13 @@ final class CborReader {
             case 25 -> half(in.getShort());
             case 26 -> real(in.getFloat(), true);
             case 27 -> real(in.getDouble(), false);
-            default -> throw BodyFault.malformed("It has a simple value that means nothing here");
+            default -> throw BodyFault.malformed("The body has an unsupported simple value");
         }
     }
 
     private void real(double value, boolean single) throws BodyFault {
         if (!Double.isFinite(value)) {
-            throw BodyFault.malformed("A number is infinite, or none");
+            throw BodyFault.malformed("A number is infinite or NaN");
         }
         tree.number(single ? Float.toString((float) value) : Double.toString(value));
     }

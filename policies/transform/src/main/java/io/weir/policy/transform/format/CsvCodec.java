@@ -56,7 +56,7 @@ public final class CsvCodec implements Codec {
             Set<String> names = new LinkedHashSet<>();
             records.forEach(record -> record.fieldNames().forEachRemaining(names::add));
             if (names.size() > MAX_COLUMNS || (long) names.size() * records.size() > MAX_FIELDS) {
-                throw BodyFault.unconvertible("It has more columns than CSV may have here");
+                throw BodyFault.unconvertible("The body has too many columns for CSV");
             }
             if (names.isEmpty()) {
                 return new byte[0];
@@ -84,7 +84,7 @@ public final class CsvCodec implements Codec {
             List<ObjectNode> records = new ArrayList<>();
             for (JsonNode item : tree instanceof ArrayNode list ? list : List.of(tree)) {
                 if (!(item instanceof ObjectNode record)) {
-                    throw BodyFault.unconvertible("CSV is a list of objects");
+                    throw BodyFault.unconvertible("CSV requires a list of objects");
                 }
                 records.add(record);
             }
@@ -98,7 +98,7 @@ public final class CsvCodec implements Codec {
             }
             if (value.isContainerNode()) {
                 String shown = name.length() <= 40 ? name : name.substring(0, 40) + "...";
-                throw BodyFault.unconvertible("\"" + shown + "\" is a list or an object, for which CSV has no form");
+                throw BodyFault.unconvertible("\"" + shown + "\" is a list or an object, which CSV cannot represent");
             }
             if (value.isTextual()) {
                 text(value.textValue());

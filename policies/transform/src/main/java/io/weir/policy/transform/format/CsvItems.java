@@ -65,7 +65,8 @@ final class CsvItems implements ItemReader {
             }
             named += namesLength;
             if (named > mostNamed) {
-                throw BodyFault.malformed("Its names have more than " + mostNamed + " characters in all records");
+                throw BodyFault.malformed(
+                        "The column names have more than " + mostNamed + " characters over all records");
             }
             objects.add(object(values));
         }
@@ -97,7 +98,7 @@ final class CsvItems implements ItemReader {
             fields.remove(fields.size() - 1);
         }
         if (fields.stream().distinct().count() != fields.size() || fields.contains("")) {
-            throw BodyFault.malformed("Its record of names has one twice, or an empty one");
+            throw BodyFault.malformed("The header row has a duplicate or empty name");
         }
         names = List.copyOf(fields);
         namesLength = names.stream().mapToLong(String::length).sum();
@@ -115,7 +116,7 @@ final class CsvItems implements ItemReader {
     @Override
     public void end() throws BodyFault {
         if (names.isEmpty()) {
-            throw BodyFault.malformed("It has no record of names");
+            throw BodyFault.malformed("The body has no header row");
         }
     }
 

@@ -38,7 +38,7 @@ public final class FormCodec implements Codec {
 
         byte[] write(JsonNode tree) throws BodyFault {
             if (!(tree instanceof ObjectNode object)) {
-                throw BodyFault.unconvertible("A form has members alone");
+                throw BodyFault.unconvertible("A form requires an object");
             }
             for (Map.Entry<String, JsonNode> member : object.properties()) {
                 value(plain(member.getKey()), member.getValue());
@@ -56,7 +56,7 @@ public final class FormCodec implements Codec {
         private void value(String name, JsonNode value) throws BodyFault {
             if (value instanceof ObjectNode object) {
                 if (isNumbered(object)) {
-                    throw BodyFault.unconvertible("An object has the numbers of an array for names");
+                    throw BodyFault.unconvertible("An object has array indexes as names");
                 }
                 for (Map.Entry<String, JsonNode> member : object.properties()) {
                     if (member.getKey().isEmpty()) {

@@ -42,7 +42,7 @@ final class FormReader {
         int fields = 0;
         for (QueryParameter field : QueryParameter.in(text)) {
             if (!field.isEmpty() && ++fields > MAX_FIELDS) {
-                throw BodyFault.malformed("It has more than " + MAX_FIELDS + " fields");
+                throw BodyFault.malformed("The body has more than " + MAX_FIELDS + " fields");
             }
             if (!field.isEmpty()) {
                 put(root, path(decoded(field.name())), decoded(field.value()));
@@ -59,7 +59,7 @@ final class FormReader {
             }
             return decoded;
         } catch (IllegalArgumentException e) {
-            throw BodyFault.malformed("A field has a percent sign that begins no code");
+            throw BodyFault.malformed("A field has invalid percent-encoding");
         }
     }
 
@@ -72,7 +72,7 @@ final class FormReader {
         while (at < name.length()) {
             int close = name.indexOf(']', at);
             if (name.charAt(at) != '[' || close < 0) {
-                throw BodyFault.malformed("A name has brackets that do not belong together");
+                throw BodyFault.malformed("A name has unbalanced brackets");
             }
             path.add(name.substring(at + 1, close));
             at = close + 1;
@@ -81,7 +81,7 @@ final class FormReader {
             }
         }
         if (name.indexOf(']') >= 0 && open < 0) {
-            throw BodyFault.malformed("A name has brackets that do not belong together");
+            throw BodyFault.malformed("A name has unbalanced brackets");
         }
         return path;
     }
@@ -91,7 +91,7 @@ final class FormReader {
         boolean append = path.size() > 1 && path.get(path.size() - 1).isEmpty();
         for (String name : append ? path.subList(0, path.size() - 1) : path) {
             if (node != root && name.isEmpty()) {
-                throw BodyFault.malformed("A name goes on after [], where its number is needed");
+                throw BodyFault.malformed("A name continues after [], where an index is required");
             }
             if (!node.values.isEmpty()) {
                 throw mixed();
@@ -106,7 +106,7 @@ final class FormReader {
     }
 
     private static BodyFault mixed() {
-        return BodyFault.malformed("A name stands for a value and for what has members");
+        return BodyFault.malformed("A name is used for both a value and an object");
     }
 
     private static JsonNode value(Node node) {

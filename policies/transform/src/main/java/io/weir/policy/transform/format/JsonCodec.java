@@ -45,7 +45,7 @@ public final class JsonCodec implements Codec {
 
     static JsonNode read(byte[] body, int depth) throws BodyFault {
         if (!isPlainUtf8(body)) {
-            throw BodyFault.malformed("It is not UTF-8 without a byte order mark");
+            throw BodyFault.malformed("The body is not UTF-8 without a byte order mark");
         }
         TreeBuilder tree = new TreeBuilder(depth);
         try (JsonParser parser = FACTORY.createParser(body)) {
@@ -55,7 +55,7 @@ public final class JsonCodec implements Codec {
         } catch (JsonProcessingException e) {
             throw malformed(e.getLocation());
         } catch (IOException e) {
-            throw BodyFault.malformed("It is no JSON");
+            throw BodyFault.malformed("The body is not valid JSON");
         }
         return tree.tree();
     }
@@ -77,8 +77,8 @@ public final class JsonCodec implements Codec {
     private static BodyFault malformed(JsonLocation at) {
         return BodyFault.malformed(
                 at == null
-                        ? "It is no JSON"
-                        : "It is no JSON: line " + at.getLineNr() + ", column " + at.getColumnNr());
+                        ? "The body is not valid JSON"
+                        : "The body is not valid JSON: line " + at.getLineNr() + ", column " + at.getColumnNr());
     }
 
     /** Other encodings and marks, which the parser would guess from, have a NUL or no UTF-8 among their first bytes. */
@@ -103,7 +103,7 @@ public final class JsonCodec implements Codec {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             write(json, tree);
         } catch (IOException e) {
-            throw BodyFault.unconvertible("It has no form in JSON");
+            throw BodyFault.unconvertible("The body cannot be represented in JSON");
         }
         return out.toByteArray();
     }

@@ -98,7 +98,7 @@ public final class MsgpackCodec implements Codec {
             } else if (number instanceof BigInteger large && large.signum() > 0 && large.bitLength() <= 64) {
                 bytes(0xcf, large.longValue(), 8);
             } else {
-                throw BodyFault.unconvertible("A number has no exact form in MessagePack");
+                throw BodyFault.unconvertible("A number cannot be represented exactly in MessagePack");
             }
         }
 

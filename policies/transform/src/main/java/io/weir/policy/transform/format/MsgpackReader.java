@@ -25,10 +25,10 @@ final class MsgpackReader {
         try {
             value();
         } catch (BufferUnderflowException e) {
-            throw BodyFault.malformed("It ends too early");
+            throw BodyFault.malformed("The body is truncated");
         }
         if (in.hasRemaining()) {
-            throw BodyFault.malformed("Something follows after its end");
+            throw BodyFault.malformed("The body has trailing data");
         }
         return tree.tree();
     }
@@ -63,7 +63,7 @@ final class MsgpackReader {
             case 0xd9, 0xda, 0xdb -> tree.text(text(length(type - 0xd9)));
             case 0xdc, 0xdd -> array(length(type - 0xdc + 1));
             case 0xde, 0xdf -> object(length(type - 0xde + 1));
-            default -> throw BodyFault.malformed("It has an extension, which has no form here");
+            default -> throw BodyFault.malformed("The body has an unsupported extension type");
         }
     }
 
@@ -82,7 +82,7 @@ final class MsgpackReader {
 
     private void real(double value, boolean single) throws BodyFault {
         if (!Double.isFinite(value)) {
-            throw BodyFault.malformed("A number is infinite, or none");
+            throw BodyFault.malformed("A number is infinite or NaN");
         }
         tree.number(single ? Float.toString((float) value) : Double.toString(value));
     }
@@ -96,14 +96,14 @@ final class MsgpackReader {
                     default -> in.getInt() & 0xffffffffL;
                 };
         if (length > in.remaining()) {
-            throw BodyFault.malformed("It ends too early");
+            throw BodyFault.malformed("The body is truncated");
         }
         return (int) length;
     }
 
     private byte[] bytes(int length) throws BodyFault {
         if (length > in.remaining()) {
-            throw BodyFault.malformed("It ends too early");
+            throw BodyFault.malformed("The body is truncated");
         }
         int start = in.position();
         in.position(start + length);

@@ -85,7 +85,7 @@ public final class Records {
     }
 
     private static BodyFault tooLong() {
-        return BodyFault.tooLarge("One of its texts is longer than max-body");
+        return BodyFault.tooLarge("A record is longer than max-body");
     }
 
     private byte @Nullable [] piece(byte b) throws BodyFault {
@@ -119,7 +119,7 @@ public final class Records {
         byte[] text = cut(to);
         if (isBlank(from, to)) {
             if (!mayBeBlank) {
-                throw BodyFault.malformed("It is no JSON: an item is missing");
+                throw BodyFault.malformed("The body is not valid JSON: an item is missing");
             }
             return null;
         }
@@ -144,7 +144,7 @@ public final class Records {
             case BEGIN -> begin(b);
             case CLOSED -> {
                 if (!isSpace(b)) {
-                    throw BodyFault.malformed("Something follows after its end");
+                    throw BodyFault.malformed("The body has trailing data");
                 }
                 start = at;
             }
@@ -200,7 +200,7 @@ public final class Records {
             return cut(end, false);
         }
         if (state != State.CLOSED) {
-            throw BodyFault.malformed("It ends too early");
+            throw BodyFault.malformed("The body is truncated");
         }
         return null;
     }

@@ -37,11 +37,11 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
         XmlElement envelope = XmlReader.bare(XmlText.decode(body, charset), form, depth);
         String own = namespace(version);
         if (!envelope.isNamed(own, "Envelope")) {
-            throw BodyFault.malformed("It is no envelope of SOAP " + version.spelling());
+            throw BodyFault.malformed("The body is not an envelope of SOAP " + version.spelling());
         }
         List<XmlElement> bodies = envelope.children("Body");
         if (bodies.size() != 1 || !bodies.get(0).isNamed(own, "Body")) {
-            throw BodyFault.malformed("Its envelope has no body");
+            throw BodyFault.malformed("The SOAP envelope has no body");
         }
         boolean obliges = false;
         for (XmlElement header : envelope.children("Header")) {
@@ -51,7 +51,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
         }
         List<XmlElement> elements = bodies.get(0).children();
         if (elements.size() > 1) {
-            throw BodyFault.malformed("Its body has more than one element");
+            throw BodyFault.malformed("The SOAP body has more than one element");
         }
         if (elements.isEmpty()) {
             return new SoapMessage("", "", JsonNodeFactory.instance.objectNode(), obliges);
@@ -86,7 +86,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
             throws BodyFault {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         if (!(value instanceof ObjectNode members)) {
-            throw BodyFault.unconvertible("A message of SOAP has members alone");
+            throw BodyFault.unconvertible("A SOAP message requires an object");
         }
         // The last word: members of the client's own do not move the operation into another namespace.
         ObjectNode content = nodes.objectNode();

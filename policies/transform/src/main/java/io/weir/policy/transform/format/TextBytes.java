@@ -23,7 +23,7 @@ public final class TextBytes {
     static String utf8(byte[] body, String charset) throws BodyFault {
         checkUtf8(charset);
         if (!Utf8.isValid(body)) {
-            throw BodyFault.malformed("It is not UTF-8");
+            throw BodyFault.malformed("The body is not UTF-8");
         }
         return new String(body, StandardCharsets.UTF_8);
     }

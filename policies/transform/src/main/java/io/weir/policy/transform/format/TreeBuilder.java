@@ -60,7 +60,7 @@ final class TreeBuilder {
             throw BodyFault.malformed("A name is outside of an object");
         }
         if (object.has(name)) {
-            throw BodyFault.malformed("A name is there twice in one object");
+            throw BodyFault.malformed("A name appears twice in one object");
         }
         names.push(wellFormed(name));
     }
@@ -92,18 +92,18 @@ final class TreeBuilder {
         } else if (outer instanceof ArrayNode array) {
             array.add(value);
         } else if (root != null) {
-            throw BodyFault.malformed("Something follows after its end");
+            throw BodyFault.malformed("The body has trailing data");
         } else {
             root = value;
         }
     }
 
     static BodyFault tooMany() {
-        return BodyFault.malformed("It has more than " + MAX_VALUES + " values");
+        return BodyFault.malformed("The body has more than " + MAX_VALUES + " values");
     }
 
     static BodyFault tooDeep(int depth) {
-        return BodyFault.malformed("It nests deeper than " + depth + " levels");
+        return BodyFault.malformed("The body nests deeper than " + depth + " levels");
     }
 
     /** What is half a character has no way into UTF-8. */
@@ -112,7 +112,7 @@ final class TreeBuilder {
             if (Character.isSurrogate(text.charAt(i))) {
                 boolean pair = i + 1 < text.length() && Character.isSurrogatePair(text.charAt(i), text.charAt(i + 1));
                 if (!pair) {
-                    throw BodyFault.malformed("A text has half a character, a lone surrogate");
+                    throw BodyFault.malformed("A string has a lone surrogate");
                 }
                 i++;
             }
@@ -123,11 +123,11 @@ final class TreeBuilder {
     /** The whole. */
     JsonNode tree() throws BodyFault {
         if (!open.isEmpty()) {
-            throw BodyFault.malformed("It ends too early");
+            throw BodyFault.malformed("The body is truncated");
         }
         JsonNode whole = root;
         if (whole == null) {
-            throw BodyFault.malformed("It is empty");
+            throw BodyFault.malformed("The body is empty");
         }
         return whole;
     }

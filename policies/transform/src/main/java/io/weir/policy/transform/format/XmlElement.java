@@ -97,7 +97,7 @@ final class XmlElement {
                 continue;
             }
             if (reserved) {
-                throw BodyFault.malformed("It uses the prefix " + prefix + " for something else");
+                throw BodyFault.malformed("The body binds the reserved prefix " + prefix + " to another namespace");
             }
             attribute(prefix == null || prefix.isEmpty() ? "@xmlns" : "@xmlns:" + prefix, uri);
         }
@@ -130,7 +130,7 @@ final class XmlElement {
         switch (hint) {
             case "type" -> type = value;
             case "array" -> array = value;
-            default -> throw BodyFault.malformed("It has an attribute of urn:weir:json that means nothing");
+            default -> throw BodyFault.malformed("The body has an unknown attribute of urn:weir:json");
         }
     }
 
@@ -168,7 +168,7 @@ final class XmlElement {
 
     JsonNode value() throws BodyFault {
         if (!children.isEmpty() && !content().isBlank()) {
-            throw BodyFault.malformed("An element has elements and text beside one another");
+            throw BodyFault.malformed("An element mixes child elements and text");
         }
         if (type.equals("array")) {
             return items();
@@ -180,7 +180,7 @@ final class XmlElement {
         for (Map.Entry<String, List<XmlElement>> child : children.entrySet()) {
             String key = TreeBuilder.wellFormed(child.getKey());
             if (object.has(key)) {
-                throw BodyFault.malformed("A name is there twice in one element");
+                throw BodyFault.malformed("A name appears twice in one element");
             }
             object.set(key, member(key, child.getValue()));
         }
@@ -228,7 +228,7 @@ final class XmlElement {
             case "" -> plain(content);
             case "string" -> TextNode.valueOf(TreeBuilder.wellFormed(content));
             case "number", "boolean", "json" -> literal(content);
-            default -> throw BodyFault.malformed("An element is of a type that means nothing");
+            default -> throw BodyFault.malformed("An element has an unknown type");
         };
     }
 
@@ -248,7 +248,7 @@ final class XmlElement {
                     default -> value.isTextual();
                 };
         if (!good) {
-            throw BodyFault.malformed("An element is not of the type that it says");
+            throw BodyFault.malformed("An element does not match its declared type");
         }
         return value;
     }

@@ -53,7 +53,7 @@ final class XmlReader {
         factory.setProperty(WstxInputProperties.P_MAX_ATTRIBUTE_SIZE, MAX_ATTRIBUTE_LENGTH);
         factory.setProperty(WstxInputProperties.P_MAX_ELEMENT_DEPTH, MAX_DEPTH);
         factory.setXMLResolver((publicId, systemId, base, namespace) -> {
-            throw new XMLStreamException("nothing is fetched");
+            throw new XMLStreamException("external resources are not fetched");
         });
         return factory;
     }
@@ -86,19 +86,19 @@ final class XmlReader {
     private static BodyFault malformed(@Nullable Location at) {
         return BodyFault.malformed(
                 at == null
-                        ? "It is no XML that is taken here"
-                        : "It is no XML that is taken here: line " + at.getLineNumber() + ", column "
+                        ? "The body is invalid or unsupported XML"
+                        : "The body is invalid or unsupported XML: line " + at.getLineNumber() + ", column "
                                 + at.getColumnNumber());
     }
 
     private void document() throws XMLStreamException, BodyFault {
         if ("1.1".equals(xml.getVersion())) {
-            throw BodyFault.malformed("It is XML 1.1");
+            throw BodyFault.malformed("XML 1.1 is not supported");
         }
         while (xml.hasNext()) {
             int event = xml.next();
             if (event == XMLStreamConstants.DTD) {
-                throw BodyFault.malformed("It has a document type, which is not taken");
+                throw BodyFault.malformed("The body has a document type, which is not allowed");
             } else if (event == XMLStreamConstants.START_ELEMENT) {
                 wrapper = isOwn("value");
                 root = element(1);
@@ -109,7 +109,7 @@ final class XmlReader {
     private XmlElement root() throws BodyFault {
         XmlElement known = root;
         if (known == null) {
-            throw BodyFault.malformed("It has no element");
+            throw BodyFault.malformed("The body has no element");
         }
         return known;
     }
@@ -118,7 +118,7 @@ final class XmlReader {
         XmlElement known = root();
         Optional<String> expected = form.root();
         if (expected.isPresent() && !expected.get().equals(known.local())) {
-            throw BodyFault.malformed("Its root element is not " + expected.get());
+            throw BodyFault.malformed("The root element is not " + expected.get());
         }
         if (wrapper || expected.isPresent()) {
             return known.value();
@@ -146,7 +146,7 @@ final class XmlReader {
                     return element;
                 }
                 case XMLStreamConstants.ENTITY_REFERENCE, XMLStreamConstants.DTD ->
-                    throw BodyFault.malformed("It refers to an entity, which is not taken");
+                    throw BodyFault.malformed("The body refers to an entity, which is not allowed");
                 default -> {}
             }
         }

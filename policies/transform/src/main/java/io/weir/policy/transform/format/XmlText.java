@@ -65,7 +65,7 @@ final class XmlText {
         int close = quoted.isEmpty() ? -1 : quoted.indexOf(quoted.charAt(0), 1);
         Charset charset = known(close < 0 ? "" : quoted.substring(1, close));
         if (charset.equals(StandardCharsets.UTF_16BE) || charset.equals(StandardCharsets.UTF_16LE)) {
-            throw BodyFault.malformed("It says that it is UTF-16, but is not");
+            throw BodyFault.malformed("The body is declared as UTF-16 but has another encoding");
         }
         return charset;
     }
@@ -88,7 +88,7 @@ final class XmlText {
                     .decode(ByteBuffer.wrap(body, start, body.length - start))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw BodyFault.malformed("It is not " + charset.name());
+            throw BodyFault.malformed("The body is not " + charset.name());
         }
     }
 }

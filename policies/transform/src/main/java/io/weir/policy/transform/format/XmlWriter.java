@@ -154,7 +154,7 @@ final class XmlWriter {
 
     private void literal(JsonNode value) throws BodyFault {
         if (!form.hints()) {
-            throw BodyFault.unconvertible("A text has characters that XML does not know");
+            throw BodyFault.unconvertible("A string has characters that XML does not allow");
         }
         out.append(type("json")).append('>');
         text(new String(JsonCodec.text(value), StandardCharsets.UTF_8));
@@ -214,7 +214,7 @@ final class XmlWriter {
                 }
             }
             if (more != null && more.size() > MAX) {
-                throw BodyFault.unconvertible("It declares more than " + MAX + " prefixes within one another");
+                throw BodyFault.unconvertible("The body declares more than " + MAX + " nested prefixes");
             }
             return more == null ? this : new Prefixes(more);
         }

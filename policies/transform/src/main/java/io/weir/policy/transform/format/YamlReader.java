@@ -41,7 +41,7 @@ final class YamlReader {
                 take(event);
             } while (!event.is(Event.ID.StreamEnd));
         } catch (YAMLException e) {
-            throw BodyFault.malformed("It is no YAML");
+            throw BodyFault.malformed("The body is not valid YAML");
         }
         return tree.tree();
     }
@@ -52,7 +52,7 @@ final class YamlReader {
             int end = text.indexOf('\n', start);
             int next = end < 0 ? text.length() : end + 1;
             if (next - start > MAX_LINE_LENGTH) {
-                throw BodyFault.malformed("It has a line of more than " + MAX_LINE_LENGTH + " characters");
+                throw BodyFault.malformed("The body has a line of more than " + MAX_LINE_LENGTH + " characters");
             }
             start = next;
         }
@@ -60,9 +60,9 @@ final class YamlReader {
 
     private void take(Event event) throws BodyFault {
         if (event.is(Event.ID.Alias)) {
-            throw BodyFault.malformed("It has an alias, which is not taken");
+            throw BodyFault.malformed("The body has an alias, which is not allowed");
         } else if (event instanceof NodeEvent node && node.getAnchor() != null) {
-            throw BodyFault.malformed("It has an anchor, which is not taken");
+            throw BodyFault.malformed("The body has an anchor, which is not allowed");
         } else if (event instanceof ScalarEvent scalar) {
             scalar(scalar);
         } else if (event instanceof MappingStartEvent mapping) {
@@ -74,13 +74,13 @@ final class YamlReader {
             names.pop();
             valueEnded();
         } else if (event.is(Event.ID.DocumentStart) && ++documents > 1) {
-            throw BodyFault.malformed("It has more than one document");
+            throw BodyFault.malformed("The body has more than one document");
         }
     }
 
     private static void checkTag(@org.jspecify.annotations.Nullable String tag) throws BodyFault {
         if (tag != null) {
-            throw BodyFault.malformed("It has a tag, which is not taken");
+            throw BodyFault.malformed("The body has a tag, which is not allowed");
         }
     }
 

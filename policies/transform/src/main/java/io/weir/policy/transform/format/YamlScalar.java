@@ -21,7 +21,7 @@ final class YamlScalar {
 
     private static void other(TreeBuilder tree, String text) throws BodyFault {
         if (isInfinite(text)) {
-            throw BodyFault.malformed("A number is infinite, or none");
+            throw BodyFault.malformed("A number is infinite or NaN");
         }
         if (isBased(text, "0o", 8)) {
             tree.number(based(text, 8));

@@ -253,7 +253,7 @@ final class Meter {
             } else if (from instanceof List<?> list && list.size() == 1) {
                 restore(list.get(0), copy); // the library's wrapping of an array
             } else {
-                throw new IllegalStateException("a copy is not what it was made of");
+                throw new IllegalStateException("a copy differs from its original");
             }
         }
     }

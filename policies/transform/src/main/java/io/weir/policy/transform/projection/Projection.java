@@ -45,11 +45,11 @@ public final class Projection {
         } catch (JException e) {
             int at = e.getLocation();
             return Optional.of(
-                    "is no JSONata: " + oneLine(e.getMessage()) + (at > 0 ? " (at character " + at + ")" : ""));
+                    "is not valid JSONata: " + oneLine(e.getMessage()) + (at > 0 ? " (at character " + at + ")" : ""));
         } catch (StackOverflowError e) {
             return Optional.of("is nested too deeply");
         } catch (RuntimeException e) {
-            return Optional.of("is no JSONata");
+            return Optional.of("is not valid JSONata");
         }
     }
 
@@ -168,10 +168,10 @@ public final class Projection {
                     int close = text.indexOf("*/", at + 2);
                     at = close < 0 ? text.length() : close + 2;
                 } else if (c == '/' && !endsValue(before)) {
-                    return "has a regular expression (at character " + (at + 1) + "), which could take any time";
+                    return "has a regular expression (at character " + (at + 1) + "), whose running time is unbounded";
                 } else if (isWord(text, at, EVAL) || isWord(text, at, MATCH)) {
                     return "has " + (isWord(text, at, EVAL) ? EVAL : MATCH) + " (at character " + (at + 1)
-                            + "), which there is not";
+                            + "), which is not available";
                 } else {
                     before = Character.isWhitespace(c) ? before : c;
                     at++;

@@ -90,7 +90,7 @@ class CsvItemsTest {
             sep=;~a;b~1;"2,5"~    | [{"a":"1","b":"2,5"}]          | the line that says the delimiter
             a,b,,~1,2,,~3,4~      | [{"a":"1","b":"2"},{"a":"3","b":"4"}] | columns that were emptied
             a,b,~1,2,3~           | !3 fields                      | but nothing is lost
-            a,,b~1,2,3~           | !an empty one                  | a column without a name
+            a,,b~1,2,3~           | !empty name                    | a column without a name
             """)
     void spreadsheetsWriteIt(String text, String expected, String because) throws Exception {
         byte[] body = text.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8);

@@ -167,7 +167,7 @@ final class ProjectionTest {
             textBlock =
                     """
         (                            | Expected ")"
-        lines[                       | is no JSONata
+        lines[                       | is not valid JSONata
         a b                          | Syntax error
         $match(a, /x/)               | has $match
         $contains(a, /(a+)+$/)       | has a regular expression (at character 14)
@@ -233,7 +233,7 @@ final class ProjectionTest {
         list + 1                                                      | UNFIT      | no number
         $sum(list)                                                    | UNFIT      | no numbers
         $error("no")                                                  | UNFIT      | the expression's own
-        $sum                                                          | UNFIT      | a function is no JSON
+        $sum                                                          | UNFIT      | a function is not valid JSON
         1e300 * 1e300                                                 | UNFIT      | no number either
         """)
     void isBounded(String expression, ProjectionFault.Kind kind, String reason) throws Exception {
