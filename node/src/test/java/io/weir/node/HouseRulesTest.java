@@ -3,13 +3,14 @@ package io.weir.node;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Which package may use which: {@code docs/architecture.md}, "Packages". */
-@AnalyzeClasses(packages = "io.weir", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.weir", importOptions = HouseRulesTest.MainClasses.class)
 final class HouseRulesTest {
     private static final String NODE = "io.weir.node.";
     private static final String DECIDE = NODE + "decide..";
@@ -175,4 +176,12 @@ final class HouseRulesTest {
             .resideInAPackage("io.weir.node..")
             .should()
             .resideInAnyPackage(DECIDE, STATE, FILTER, DATAPLANE, CONTROL, ADMIN, APP, TELEMETRY, OUTBOUND);
+
+    /** Other modules bring their test helpers as jars. */
+    static final class MainClasses implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+        }
+    }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The tables of fields in {@code docs}: which page has the row of a field. */
 final class ReferencePages {
@@ -81,7 +82,7 @@ final class ReferencePages {
                 .toList();
     }
 
-    private static Entry entry(String path) {
+    private static Entry entry(String path) throws IOException {
         if (!path.startsWith(POLICIES)) {
             int dot = path.indexOf('.');
             String section = dot < 0 ? path : path.substring(0, dot);
@@ -103,8 +104,17 @@ final class ReferencePages {
         int dot = policy.indexOf('.');
         String kind = dot < 0 ? policy : policy.substring(0, dot);
         String field = dot < 0 ? "" : policy.substring(dot + 1);
-        return new Entry(
-                DOCS.resolve("policies/" + (field.startsWith("soap.") ? "transform-soap" : kind) + ".md"), field);
+        return new Entry(policyPage(field.startsWith("soap.") ? "transform-soap" : kind), field);
+    }
+
+    /** In the module of the policy, if it has one. */
+    private static Path policyPage(String name) throws IOException {
+        try (Stream<Path> modules = Files.list(Path.of("../policies"))) {
+            return modules.map(module -> module.resolve("docs/" + name + ".md"))
+                    .filter(Files::exists)
+                    .findFirst()
+                    .orElse(DOCS.resolve("policies/" + name + ".md"));
+        }
     }
 
     /** The fenced blocks of a page in {@code language}. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 class Entry extends Slot implements StoredBody {
     private static final AtomicIntegerFieldUpdater<Entry> HOLDERS =
             AtomicIntegerFieldUpdater.newUpdater(Entry.class, "holders");
-    /** This object, the table's node and slot, Caffeine's node and sketch (docs/dev/cache.md). */
+    /** This object, the table's node and slot, Caffeine's node and sketch (policies/cache/docs/design.md). */
     private static final int OVERHEAD = 136;
 
     private final Memory memory;

@@ -3,7 +3,7 @@ package io.weir.policy.transform.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.policy.transform.Transform;
 
-/** XML 1.0 by the convention of docs/policies/transform.md. */
+/** XML 1.0 by the convention of policies/transform/docs/transform.md. */
 public final class XmlCodec implements Codec {
     private final Transform.Xml form;
     private final int depth;
