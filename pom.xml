@@ -41,6 +41,8 @@
     <scalatest-junit.version>3.2.19.0</scalatest-junit.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.2</nullaway.version>
+    <weir.test.jit>4</weir.test.jit>
+    <weir.specs.phase>process-test-resources</weir.specs.phase>
     <!-- LMDB and the io_uring/epoll transports reach into java.nio; the launcher passes the same flags. -->
     <weir.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</weir.jvm.opens>
   </properties>
@@ -141,7 +143,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${weir.jvm.opens} -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xmx1500m -XX:+UseSerialGC -XX:TieredStopAtLevel=4</argLine>
+            <argLine>@{argLine} ${weir.jvm.opens} -Djdk.tls.rejectClientInitiatedRenegotiation=true -Xmx1500m -XX:+UseSerialGC -XX:TieredStopAtLevel=${weir.test.jit}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Tests in Java, specs in Scala. -->
             <includes><include>**/*Test.class</include><include>**/*Spec.class</include></includes>
@@ -210,4 +212,29 @@
       <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- ./weir test with its option "fast". It builds into another folder, so that a full build never takes classes that were not linted. -->
+      <id>fast</id>
+      <properties>
+        <argLine/>
+        <forkCount>2</forkCount>
+        <weir.test.jit>1</weir.test.jit>
+        <weir.specs.phase>none</weir.specs.phase>
+        <jacoco.skip>true</jacoco.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/fast</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration><compilerArgs combine.self="override"/><annotationProcessorPaths combine.self="override"/><proc>none</proc></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -76,7 +76,7 @@
         <groupId>net.alchim31.maven</groupId>
         <artifactId>scala-maven-plugin</artifactId>
         <executions>
-          <execution><id>specs</id><goals><goal>testCompile</goal></goals><phase>process-test-resources</phase></execution>
+          <execution><id>specs</id><goals><goal>testCompile</goal></goals><phase>${weir.specs.phase}</phase></execution>
         </executions>
       </plugin>
       <plugin>
