@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Adaptations of which each is of the next one's version, compiled: requests go through them from the first to the last,
- * answers back, on one tree. Immutable, thread-safe.
+ * A compiled chain of adaptations, each based on the next one's version. Requests pass from first to last and responses
+ * in reverse, on a single JSON tree. Immutable, thread-safe.
  */
 public final class AdaptationChain {
     private static final int ERROR = 400;
 
-    /** @param patches whether rules of requests speak of the operations of a JSON Patch */
+    /** @param patches whether the request rules address the operations of a JSON Patch */
     private record Step(
             List<PathText.Choice> paths,
             List<ReadyRule> request,
@@ -50,7 +50,7 @@ public final class AdaptationChain {
                 RuleCompiler.rules(adaptation.errors()));
     }
 
-    /** @param adaptations from the version that clients ask for to the one that backends speak; valid ones */
+    /** @param adaptations validated, ordered from the client's version to the backend's */
     public static AdaptationChain of(List<Adaptation> adaptations) {
         return new AdaptationChain(adaptations);
     }
@@ -64,12 +64,12 @@ public final class AdaptationChain {
         return false;
     }
 
-    /** Names of the fields of a request that rules read, in lower case. */
+    /** Lower-case names of the request headers that rules read. */
     public Set<String> fieldsRead() {
         return fieldsRead;
     }
 
-    /** Whether a rule may need the body of a request; of later versions the path may depend on that, so it does not count. */
+    /** Whether a rule may need the request body. The path is ignored for later versions, where it may depend on the body. */
     public boolean readsRequest(Operation operation) {
         if (reads(steps.get(0).request, operation)) {
             return true;
@@ -85,7 +85,8 @@ public final class AdaptationChain {
     }
 
     /**
-     * Whether a rule needs the body of an answer with that status. A status that a rule changes may make it one or the other.
+     * Whether a rule needs the body of a response with this status. A status rule may turn a success into an error or
+     * the reverse.
      *
      * @param operations {@link Message#operations} of the request
      */
@@ -103,7 +104,7 @@ public final class AdaptationChain {
         return false;
     }
 
-    /** Makes a request of the first version one of the last. */
+    /** Converts a request from the first version to the last. */
     public void request(Message message) throws NotAdaptable {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
@@ -122,7 +123,7 @@ public final class AdaptationChain {
         }
     }
 
-    /** Makes an answer of the last version one of the first. */
+    /** Converts a response from the last version to the first. */
     public void answer(Message message) throws NotAdaptable {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A text of other values, as {@code compute} has it. Immutable. */
+/** The {@code compute} rule: builds a string from other values. Immutable. */
 final class Composed implements Rule {
     private static final int MAX_LENGTH = 65_536;
 
-    /** A part of it: a text, or where one stands. */
+    /** A template part: a literal or a reference to a value. */
     record Part(@Nullable String text, @Nullable ValuePlace place) {}
 
-    /** One that is ready; of pointer and spot one at most. */
+    /** A compiled part; at most one of {@code pointer} and {@code spot} is set. */
     private record Ready(@Nullable String text, @Nullable WildcardPointer pointer, @Nullable ParameterPlace spot) {
-        /** Where its pointer begins. */
+        /** The slot that the pointer is relative to. */
         Slot from(Message message, Slot base) {
             return pointer == null || pointer.isSingle() ? new Slot.Root(message) : base;
         }
@@ -43,7 +43,7 @@ final class Composed implements Rule {
                 : new Ready(null, null, new ParameterPlace(place));
     }
 
-    /** Empty when it is no template. */
+    /** Empty if the template is malformed. */
     static Optional<List<Part>> parts(String template) {
         List<Part> parts = new ArrayList<>();
         StringBuilder text = new StringBuilder();
@@ -103,7 +103,7 @@ final class Composed implements Rule {
         }
     }
 
-    /** Empty when something is missing. */
+    /** Empty if an input is missing. */
     private Optional<JsonNode> text(Message message, Slot base) throws NotAdaptable {
         StringBuilder text = new StringBuilder();
         boolean whole = true;
@@ -128,7 +128,7 @@ final class Composed implements Rule {
         return whole ? Optional.of(TextNode.valueOf(text.toString())) : Optional.empty();
     }
 
-    /** A partial update that has one of the values would change that and leave the text as it was. */
+    /** Rejects a partial update that would change one input and leave the computed string stale. */
     private void checkNone(Message message, Slot base) throws NotAdaptable {
         boolean any = false;
         boolean all = true;
@@ -138,7 +138,7 @@ final class Composed implements Rule {
                 Slot slot = part.from(message, base);
                 JsonNode value = from.value(slot);
                 any |= value != null || from.isCleared(slot, null);
-                // Elements of an array come as a whole: what one of them does not have it has not.
+                // Array elements are sent whole, so a missing member is absent, not unchanged.
                 all &= !from.isSingle() || value != null && Values.isSingle(value);
             } else if (part.spot != null) {
                 all &= part.spot.get(message) != null;

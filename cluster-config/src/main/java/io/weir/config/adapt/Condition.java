@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that a rule is for. Immutable.
+ * Selects the requests that a rule applies to. Immutable.
  *
- * @param path null: every path
- * @param wholeOnly not for partial updates
+ * @param path null for every path
+ * @param wholeOnly excludes partial updates
  */
 record Condition(List<String> methods, @Nullable PathRule path, boolean wholeOnly) {
     static Condition of(When when, boolean wholeUnlessNamed) {
@@ -22,7 +22,7 @@ record Condition(List<String> methods, @Nullable PathRule path, boolean wholeOnl
         return isForMethod(operation) && (path == null || path.matches(operation.path(), new HashMap<>()));
     }
 
-    /** The head that HEAD gets is that of GET (RFC 9110 §9.3.2). */
+    /** HEAD gets the same headers as GET (RFC 9110 §9.3.2). */
     boolean isForMethod(Operation operation) {
         String method = operation.method();
         return !(wholeOnly && operation.partial())

@@ -13,13 +13,13 @@ import io.weir.config.model.AdaptationRule.Word;
 import java.util.List;
 import java.util.Map;
 
-/** Rules that others undo. */
+/** Detects rules that are inverses of each other. */
 final class Inverses {
     private static final int ELEMENTS = 2;
 
     private Inverses() {}
 
-    /** Whether each of {@code rules} has one among {@code others} that undoes it, in whatever order. */
+    /** Whether each of {@code rules} has an inverse in {@code others}, in any order. */
     static boolean undo(List<AdaptationRule> rules, List<AdaptationRule> others) {
         return !rules.isEmpty()
                 && rules.stream().allMatch(rule -> others.stream().anyMatch(other -> undoes(rule, other)));
@@ -63,7 +63,7 @@ final class Inverses {
         return node != null && node.isTextual() && node.asText().equals(entry.getKey());
     }
 
-    /** A body that has a value of its own wherever one is moved from. */
+    /** A body with a distinct value at the source of every move. */
     static JsonNode sample(List<AdaptationRule> rules) {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         int number = 0;
@@ -79,7 +79,7 @@ final class Inverses {
         return root;
     }
 
-    /** What an earlier move puts there is not in what comes. */
+    /** Whether an earlier move creates the source, which is then not part of the input. */
     private static boolean isMade(Move move, List<AdaptationRule> rules) {
         for (AdaptationRule earlier : rules.subList(0, rules.indexOf(move))) {
             if (earlier instanceof Move before

@@ -7,21 +7,21 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.charset.StandardCharsets;
 
-/** Trees and texts of JSON. */
+/** Parses and serializes JSON bodies. */
 public final class JsonBody {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
-    /** Halves of surrogate pairs, which JSON can have and UTF-8 cannot, stay what they were: escaped. */
+    /** Keeps lone surrogates escaped: JSON can represent them, UTF-8 cannot. */
     private static final JsonMapper ASCII = JsonMapper.builder()
             .enable(com.fasterxml.jackson.core.json.JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();
 
     private JsonBody() {}
 
-    /** Of what a document says. */
+    /** Parses a JSON literal from the configuration. */
     public static JsonNode constant(String json) {
         try {
             return MAPPER.readTree(json);

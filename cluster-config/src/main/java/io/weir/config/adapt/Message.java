@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A request or an answer while rules work on it. Mutable, for one thread. */
+/** A request or response being adapted. Mutable, not thread-safe. */
 public final class Message {
-    /** Values that rules may copy, in one message: rules that copy their own copies would otherwise fill the memory. */
+    /** Limit on values copied per message. Rules that copy their own copies could exhaust memory. */
     private static final int MAX_COPIED = 1_000_000;
 
     private final List<Operation> operations;
@@ -33,7 +33,7 @@ public final class Message {
     private int status;
     private int copied;
     private boolean unread;
-    /** Names by the object that has them; most messages need none. */
+    /** Names of used members by their parent object; null until needed. */
     private @Nullable Map<JsonNode, Set<String>> used;
 
     private Message(
@@ -54,10 +54,10 @@ public final class Message {
     }
 
     /**
-     * @param query as it came, without its question mark; empty: none
-     * @param fields the value of a field by its name in lower case, or null
-     * @param body null: there is none, or nothing that rules can work on
-     * @param mayGetBody whether a parameter may become the first value of a body
+     * @param query the raw query without the question mark; empty if none
+     * @param fields looks up a header by lower-case name; returns null if absent
+     * @param body null if absent or unusable by rules
+     * @param mayGetBody whether moving a parameter may create a body
      */
     public static Message request(
             Operation operation,
@@ -70,7 +70,7 @@ public final class Message {
                 operations, fields, mayGetBody, new QueryText(query), new PathText(operation.path()), body, 0);
     }
 
-    /** A request with a body that is no JSON: rules may do what they do without it. */
+    /** A request with a non-JSON body. Only rules that do not need the body can run. */
     public static Message unread(Operation operation, String query, Function<String, @Nullable String> fields) {
         Message message = request(operation, query, fields, null, false);
         message.unread = true;
@@ -78,7 +78,7 @@ public final class Message {
     }
 
     /**
-     * An answer; see {@link #request}.
+     * A response; see {@link #request}.
      *
      * @param operations {@link #operations} of the request
      */
@@ -90,17 +90,17 @@ public final class Message {
         return new Message(operations, fields, false, new QueryText(""), new PathText(""), body, status);
     }
 
-    /** What the request is to each version that it has gone through, from the client's on. */
+    /** The request's operation in each version it has passed, starting with the client's. */
     public List<Operation> operations() {
         return operations;
     }
 
-    /** Null: none. */
+    /** Null if there is no body. */
     public @Nullable JsonNode body() {
         return body;
     }
 
-    /** Whether the body is no more what it was. */
+    /** Whether the body was modified. */
     public boolean isTouched() {
         return touched;
     }
@@ -115,17 +115,17 @@ public final class Message {
         return path.text();
     }
 
-    /** As {@link #request} takes it. */
+    /** The raw query, without the question mark. */
     public String query() {
         return query.text();
     }
 
-    /** Fields that rules have set, or dropped (empty); by their names in lower case. */
+    /** Headers that rules have set or removed (empty value), by lower-case name. */
     public Map<String, Optional<String>> fields() {
         return fields;
     }
 
-    /** What it is to the version whose rules are at work. */
+    /** The operation in the version whose rules are running. */
     Operation operation() {
         return operations.get(operations.size() - 1);
     }
@@ -138,19 +138,19 @@ public final class Message {
         return status == 0;
     }
 
-    /** The next version's rules are at work now. */
+    /** Advances to the next version. */
     void next() {
         operations.add(operation().at(path.text()));
     }
 
-    /** Before a rule that speaks of the body. */
+    /** Must be called before a rule accesses the body. */
     void checkReadable() throws NotAdaptable {
         if (unread) {
             throw new NotAdaptable(NotAdaptable.Cause.MEDIA_TYPE, "the body is not valid JSON");
         }
     }
 
-    /** Whether it is a list of operations (RFC 6902) in place of what they make. */
+    /** Whether the body is a JSON Patch (RFC 6902). */
     boolean isJsonPatch() {
         return isPartial()
                 && body instanceof ArrayNode list
@@ -159,7 +159,7 @@ public final class Message {
                 && list.get(0).path("path").isTextual();
     }
 
-    /** The value is somewhere else now, too. */
+    /** Records that the value was used to produce another. */
     void use(Slot slot) {
         if (isRequest() && slot instanceof Slot.Member member) {
             Map<JsonNode, Set<String>> all = used == null ? new IdentityHashMap<>() : used;
@@ -202,7 +202,7 @@ public final class Message {
         touched = true;
     }
 
-    /** There is a body, and nothing in it. */
+    /** Replaces the body with an empty object. */
     void empty() {
         replace(JsonNodeFactory.instance.objectNode());
     }
@@ -211,12 +211,12 @@ public final class Message {
         touched = true;
     }
 
-    /** Whether a value that is no part of a body can be put into one. */
+    /** Whether a parameter can be moved into the body. */
     boolean takesIntoBody() {
         return body != null || mayGetBody || unread;
     }
 
-    /** One of its own for each place. */
+    /** A deep copy, so that locations never share a node. */
     JsonNode copy(JsonNode value) throws NotAdaptable {
         if (!value.isContainerNode()) {
             return value;
@@ -239,7 +239,7 @@ public final class Message {
         return count;
     }
 
-    /** A query as parameters; what no rule touches stays as it came. Mutable. */
+    /** A parsed query. Untouched parameters keep their original encoding. Mutable. */
     static final class QueryText {
         private record Parameter(String raw, String name, String value) {}
 
@@ -253,13 +253,13 @@ public final class Message {
             }
         }
 
-        /** What is no encoding stands for itself, as with most backends. */
+        /** Invalid percent-encoding is taken literally, as most backends do. */
         private static String decoded(String text) {
             String decoded = PercentEncoding.decode(text, true);
             return decoded == null ? text : decoded;
         }
 
-        /** In their order; empty: there is none. */
+        /** The values in order; empty if absent. */
         List<String> values(String name) {
             List<String> values = new ArrayList<>(1);
             for (Parameter parameter : parameters) {

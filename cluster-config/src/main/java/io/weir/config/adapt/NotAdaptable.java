@@ -2,7 +2,7 @@ package io.weir.config.adapt;
 
 import java.io.Serial;
 
-/** A message has no form in the other version. The message says what and where, without the value. */
+/** A message cannot be represented in the other version. Reports the cause and location, never the value. */
 public final class NotAdaptable extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -18,12 +18,12 @@ public final class NotAdaptable extends Exception {
         this.cause = cause;
     }
 
-    /** Whether it is for what the message says, or for how. */
+    /** Whether the content or the format of the message is at fault. */
     public enum Cause {
         VALUE,
-        /** Rules speak of a body that is no JSON. */
+        /** Rules need the body, but it is not JSON. */
         MEDIA_TYPE,
-        /** The body is a list of operations (RFC 6902), whose paths are those of the client's version. */
+        /** The body is a JSON Patch (RFC 6902), whose paths refer to the client's version. */
         JSON_PATCH
     }
 
@@ -31,7 +31,7 @@ public final class NotAdaptable extends Exception {
         return cause;
     }
 
-    /** Half a sentence. */
+    /** A clause to embed in an error message. */
     public String reason() {
         return String.valueOf(getMessage());
     }

@@ -1,10 +1,10 @@
 package io.weir.config.adapt;
 
 /**
- * What a request does, as the clients of a version send it.
+ * The method and path of a request in one API version.
  *
- * @param path what follows the version's own path; empty or beginning with a slash, percent-encoded
- * @param partial its body has only what changes (RFC 7396)
+ * @param path percent-encoded, after the version prefix; empty or starting with a slash
+ * @param partial whether the body is a partial update (RFC 7396)
  */
 public record Operation(String method, String path, boolean partial) {
     private static final String PATCH = "PATCH";

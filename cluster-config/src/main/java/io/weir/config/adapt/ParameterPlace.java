@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A parameter or field that rules read and write. Immutable. */
+/** A parameter or header that rules read and write. Immutable. */
 record ParameterPlace(ValuePlace place) {
     private static final int MAX_FIELD_LENGTH = 4_000;
 
-    /** A text, or an array of them where it is there more than once; null: it is not. */
+    /** A string, an array of strings if repeated, or null if absent. */
     @Nullable
     JsonNode get(Message message) throws NotAdaptable {
         return switch (place.kind()) {
@@ -38,7 +38,7 @@ record ParameterPlace(ValuePlace place) {
         return array;
     }
 
-    /** Whether a value can be put there: a parameter of a path only where a rule has a place for it. */
+    /** Whether a value can be written here. A path parameter needs a placeholder in the target path. */
     boolean takes(Message message) {
         return place.kind() != ValuePlace.Kind.PATH || message.pathText().takes(place.name());
     }
@@ -81,7 +81,7 @@ record ParameterPlace(ValuePlace place) {
         return texts;
     }
 
-    /** RFC 9110 §5.5: what is visible, and spaces between; nothing else gets into a head. */
+    /** Allows only visible characters and inner spaces (RFC 9110 §5.5). */
     private String fieldValue(String text) throws NotAdaptable {
         boolean good = text.length() <= MAX_FIELD_LENGTH && text.chars().allMatch(c -> c >= ' ' && c < 0x7f);
         if (!good) {

@@ -3,7 +3,7 @@ package io.weir.config.adapt;
 import java.util.Arrays;
 import java.util.Map;
 
-/** One path made into another. Immutable. */
+/** Rewrites one path template to another. Immutable. */
 final class PathRule {
     private static final String REST = "**";
 
@@ -15,7 +15,7 @@ final class PathRule {
         this.to = segments(to);
     }
 
-    /** Of {@code /} and of nothing: none. */
+    /** The empty path and {@code /} have no segments. */
     private static String[] segments(String path) {
         String bare = path.equals("/") ? "" : path;
         return bare.isEmpty() ? new String[0] : bare.substring(1).split("/", -1);
@@ -29,7 +29,7 @@ final class PathRule {
         return segment.substring(1, segment.length() - 1);
     }
 
-    /** Whether it is for the path; {@code parameters} has values then, and maybe some of them otherwise. */
+    /** Matches the path and fills {@code parameters}. A mismatch may leave them partly filled. */
     boolean matches(String path, Map<String, String> parameters) {
         String[] segments = segments(path);
         boolean open = from.length > 0 && from[from.length - 1].equals(REST);
@@ -54,7 +54,7 @@ final class PathRule {
         return true;
     }
 
-    /** Whether what it makes has the parameter. */
+    /** Whether the target path has the parameter. */
     boolean takes(String name) {
         return Arrays.asList(to).contains("{" + name + "}");
     }

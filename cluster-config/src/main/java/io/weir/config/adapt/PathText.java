@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A path under a version, and what a rule says of it while one works on it. Mutable. */
+/** The path after the version prefix, with the matched rule and its parameters. Mutable. */
 final class PathText {
     private String text;
     private final Map<String, String> parameters = new HashMap<>();
     private @Nullable PathRule rule;
 
-    /** A rule and the requests that it is for. */
+    /** A path rule with its condition. */
     record Choice(Condition when, PathRule rule) {}
 
     PathText(String text) {
@@ -24,7 +24,7 @@ final class PathText {
         return text;
     }
 
-    /** Takes the first rule that is for this path, if any is; its parameters have values from now on. */
+    /** Selects the first matching rule, if any, and binds its parameters. */
     void begin(List<Choice> choices, Operation operation) {
         parameters.clear();
         rule = null;
@@ -37,7 +37,7 @@ final class PathText {
         }
     }
 
-    /** The path is what the rule makes of it. */
+    /** Rewrites the path with the selected rule. */
     void end() throws NotAdaptable {
         PathRule taken = rule;
         if (taken != null) {
@@ -47,7 +47,7 @@ final class PathText {
         parameters.clear();
     }
 
-    /** Decoded; empty: no such parameter has a value. */
+    /** The decoded value; empty if the parameter is unbound. */
     Optional<String> value(String name) throws NotAdaptable {
         String raw = parameters.get(name);
         if (raw == null) {
@@ -60,7 +60,7 @@ final class PathText {
         return decoded;
     }
 
-    /** Whether a value has a place in what the path becomes. */
+    /** Whether the target path has the parameter. */
     boolean takes(String name) {
         PathRule taken = rule;
         return taken != null && taken.takes(name);
@@ -70,7 +70,7 @@ final class PathText {
         parameters.remove(name);
     }
 
-    /** Only what is a segment, the same for everybody, may become one. */
+    /** Accepts only values that every server parses as a single segment. */
     void set(String name, String value) throws NotAdaptable {
         boolean segment = !value.isEmpty()
                 && !value.equals(".")

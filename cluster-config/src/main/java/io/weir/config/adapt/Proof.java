@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Whether an adaptation does what its examples say, and takes back what it does. Pure. */
+/** Verifies an adaptation against its examples and by round trip. Pure. */
 public final class Proof {
     private static final int OK = 200;
     private static final Operation POST = Operation.of("POST", "");
@@ -16,13 +16,13 @@ public final class Proof {
     private final Adaptation adaptation;
     private final AdaptationChain chain;
 
-    /** @param adaptation a valid one */
+    /** @param adaptation must be valid */
     public Proof(Adaptation adaptation) {
         this.adaptation = adaptation;
         this.chain = AdaptationChain.of(List.of(adaptation));
     }
 
-    /** What is wrong with the example; empty: it holds. */
+    /** Describes the failure; empty if the example passes. */
     public Optional<String> of(Adaptation.Example example) {
         JsonNode body = JsonBody.constant(example.body());
         try {
@@ -37,8 +37,8 @@ public final class Proof {
     }
 
     /**
-     * Where the rules of answers undo those of requests, a body that goes there and comes back has to be the same: those of
-     * examples, and one that has what the rules speak of. What is wrong, or empty.
+     * If the response rules invert the request rules, a body must survive a round trip. Checks the example bodies and
+     * one generated from the rules. Returns the failure, or empty.
      */
     public Optional<String> ofReturn() {
         if (!Inverses.undo(adaptation.request(), adaptation.response())) {
@@ -78,13 +78,13 @@ public final class Proof {
         return message;
     }
 
-    /** The first place at which two trees of JSON differ. Numbers are the same by value; the order of members does not matter. */
+    /** Finds the first difference between two JSON trees. Numbers compare by value; member order is ignored. */
     private static final class Difference {
         private static final int MAX_LENGTH = 80;
 
         private Difference() {}
 
-        /** A sentence's end: {@code at /x expected 1, got 2}; empty: none. */
+        /** A clause such as {@code at /x expected 1, got 2}; empty if the trees are equal. */
         static Optional<String> of(JsonNode expected, @Nullable JsonNode got) {
             return of("", expected, got);
         }

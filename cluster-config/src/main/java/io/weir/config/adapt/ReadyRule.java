@@ -1,9 +1,9 @@
 package io.weir.config.adapt;
 
 /**
- * A rule and the requests that it is for. Immutable.
+ * A compiled rule with its condition. Immutable.
  *
- * @param ofBody it reads or changes a body
+ * @param ofBody whether it reads or changes the body
  */
 record ReadyRule(Condition when, boolean ofBody, Rule rule) {
     void apply(Message message, Operation operation) throws NotAdaptable {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 interface Rule {
     void apply(Message message) throws NotAdaptable;
 
-    /** A value of the body, or of what a visited place leads to. */
+    /** Moves or copies a value within the body, or within each visited element. */
     record BodyMove(WildcardPointer from, WildcardPointer to, boolean stays, Form as) implements Rule {
         @Override
         public void apply(Message message) throws NotAdaptable {
@@ -43,7 +43,7 @@ interface Rule {
             put(message, base, moved);
         }
 
-        /** One value to each of many places. A partial update that has only one of both would leave them apart. */
+        /** Copies one value to many locations. A partial update with only one side would make them inconsistent. */
         private void spread(Message message) throws NotAdaptable {
             Slot root = new Slot.Root(message);
             Slot slot = from.find(root);
@@ -76,7 +76,7 @@ interface Rule {
         }
     }
 
-    /** A value of the body becomes a parameter. */
+    /** Moves a body value to a parameter. */
     record Out(WildcardPointer from, ParameterPlace to, boolean stays, Form as) implements Rule {
         @Override
         public void apply(Message message) throws NotAdaptable {
@@ -98,7 +98,7 @@ interface Rule {
         }
     }
 
-    /** A parameter becomes a value of the body. */
+    /** Moves a parameter into the body. */
     record In(ParameterPlace from, WildcardPointer to, boolean stays, Form as) implements Rule {
         @Override
         public void apply(Message message) throws NotAdaptable {
@@ -123,7 +123,7 @@ interface Rule {
         }
     }
 
-    /** A parameter becomes another. */
+    /** Moves one parameter to another. */
     record Across(ParameterPlace from, ParameterPlace to, boolean stays, Form as) implements Rule {
         @Override
         public void apply(Message message) throws NotAdaptable {
@@ -138,7 +138,7 @@ interface Rule {
         }
     }
 
-    /** @param onlyWhereNone what is there stays */
+    /** @param onlyWhereNone keeps an existing value */
     record Put(WildcardPointer at, JsonNode value, boolean onlyWhereNone) implements Rule {
         @Override
         public void apply(Message message) throws NotAdaptable {
@@ -157,7 +157,7 @@ interface Rule {
         }
     }
 
-    /** The same for a parameter. */
+    /** Sets a parameter. */
     record PutParameter(ParameterPlace at, JsonNode value, boolean onlyWhereNone) implements Rule {
         @Override
         public void apply(Message message) throws NotAdaptable {
@@ -167,7 +167,7 @@ interface Rule {
         }
     }
 
-    /** @param used what earlier rules make others of: it goes only where they did */
+    /** @param used inputs of earlier rules, which are dropped only where those rules used them */
     record Drop(WildcardPointer at, List<WildcardPointer> used) implements Rule {
         public Drop {
             used = List.copyOf(used);
@@ -200,7 +200,7 @@ interface Rule {
         }
     }
 
-    /** Changes a value where it is. */
+    /** Changes a value in place. */
     interface Change {
         JsonNode of(JsonNode value) throws NotAdaptable;
     }
@@ -247,7 +247,7 @@ interface Rule {
         }
     }
 
-    /** @param otherwise null: other values stay */
+    /** @param otherwise null leaves unmapped values unchanged */
     record Table(Map<String, JsonNode> values, @Nullable JsonNode otherwise) implements Change {
         @Override
         public JsonNode of(JsonNode value) {

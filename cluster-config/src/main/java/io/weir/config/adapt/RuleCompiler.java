@@ -8,11 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Makes rules of what a document says of them; it has passed validation. */
+/** Compiles the validated adaptation rules of the configuration. */
 final class RuleCompiler {
     private RuleCompiler() {}
 
-    /** All but those of paths, in their order. */
+    /** Compiles all rules except path rules, in order. */
     static List<ReadyRule> rules(List<AdaptationRule> rules) {
         List<ReadyRule> compiled = new ArrayList<>();
         List<ValuePlace> used = new ArrayList<>();
@@ -30,7 +30,7 @@ final class RuleCompiler {
         return List.copyOf(compiled);
     }
 
-    /** Whether it puts a value of its own into a body: not that of an update which has only what changes. */
+    /** Whether the rule inserts its own value into the body, which must not happen to partial updates. */
     private static boolean puts(AdaptationRule rule) {
         return rule instanceof AdaptationRule.Default by && by.at().inBody()
                 || rule instanceof AdaptationRule.SetValue set && set.at().inBody()

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Where a rule reads and writes. */
+/** The locations that a rule reads and writes. */
 public final class RulePlaces {
     private RulePlaces() {}
 
@@ -30,7 +30,7 @@ public final class RulePlaces {
         return rule instanceof AdaptationRule.MapValues map ? List.of(map.at()) : List.of();
     }
 
-    /** Places in the body whose values a rule uses for others and leaves where they are. */
+    /** Body locations that a rule reads to produce other values, without removing them. */
     static List<ValuePlace> used(AdaptationRule conditional) {
         AdaptationRule rule = conditional.action();
         List<ValuePlace> places = List.of();
@@ -42,24 +42,24 @@ public final class RulePlaces {
         return places.stream().filter(ValuePlace::inBody).toList();
     }
 
-    /** What a template names; empty when it is none, too. */
+    /** The locations that a template references; empty if it is malformed. */
     public static List<ValuePlace> read(String template) {
         return Composed.parts(template).orElse(List.of()).stream()
                 .flatMap(part -> Optional.ofNullable(part.place()).stream())
                 .toList();
     }
 
-    /** Whether it is a template of {@code compute}. */
+    /** Whether the text is a valid {@code compute} template. */
     public static boolean isTemplate(String text) {
         return Composed.parts(text).isPresent();
     }
 
-    /** Whether a move between two places of the body has a meaning: each element of the one has its own in the other. */
+    /** Whether both locations iterate over the same elements, so that a move between them is well defined. */
     public static boolean areParallel(ValuePlace from, ValuePlace to) {
         return WildcardPointer.of(from.name()).visitsAs(WildcardPointer.of(to.name()));
     }
 
-    /** Whether it leads to one place of a body at most. */
+    /** Whether the pointer selects at most one location. */
     public static boolean isSingle(ValuePlace place) {
         return WildcardPointer.of(place.name()).isSingle();
     }

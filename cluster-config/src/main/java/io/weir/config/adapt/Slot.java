@@ -5,14 +5,14 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
-/** A place in a tree that has a value or could have one. */
+/** A location in a JSON tree, with or without a value. */
 sealed interface Slot {
     @Nullable
     JsonNode get();
 
     void set(JsonNode value);
 
-    /** What is there is no more; answers it, or null. */
+    /** Removes and returns the value; null if absent. */
     @Nullable
     JsonNode take();
 
@@ -38,7 +38,7 @@ sealed interface Slot {
         }
     }
 
-    /** A member, there or not. */
+    /** An object member, which may be absent. */
     record Member(ObjectNode object, String name) implements Slot {
         @Override
         public @Nullable JsonNode get() {
@@ -56,7 +56,7 @@ sealed interface Slot {
         }
     }
 
-    /** An element that is there. */
+    /** An existing array element. */
     record Element(ArrayNode array, int index) implements Slot {
         @Override
         public @Nullable JsonNode get() {

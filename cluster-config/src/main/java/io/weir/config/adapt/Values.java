@@ -8,9 +8,9 @@ import io.weir.config.model.AdaptationRule.Form;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
 
-/** Single values in other forms. */
+/** Converts scalar values between types. */
 final class Values {
-    /** Bounded: what follows would go on for minutes with {@code 1e999999999}. */
+    /** Bounded, because converting {@code 1e999999999} would take minutes. */
     private static final Pattern NUMBER =
             Pattern.compile("-?(?:0|[1-9][0-9]{0,59})(?:\\.[0-9]{1,40})?(?:[eE][+-]?[0-9]{1,3})?");
 
@@ -22,7 +22,7 @@ final class Values {
         return value.isTextual() || value.isNumber() || value.isBoolean();
     }
 
-    /** Of a text, a number or a truth value. */
+    /** The text of a string, number or boolean. */
     static String text(JsonNode value) {
         if (!value.isNumber() || value.isIntegralNumber()) {
             return value.asText();
@@ -31,7 +31,7 @@ final class Values {
         return Math.abs(number.scale()) <= MAX_ZEROS ? number.toPlainString() : number.toString();
     }
 
-    /** @param where for the reason why it cannot be */
+    /** @param where the location, for error messages */
     static JsonNode converted(JsonNode value, Form form, Object where) throws NotAdaptable {
         if (form == Form.AS_IS || value.isNull()) {
             return value;

@@ -10,18 +10,17 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Paths behind a version by which its clients know what clients of the version at the end of its chain know by others. Only rules of
- * the kind {@code path} count, and of these only what can be undone: a parameter that comes from elsewhere leads to no path. Some of
- * what they answer may be nobody's path. Immutable.
+ * Maps paths between a version and the last version of its chain. Uses only reversible {@code path} rules: a parameter
+ * that comes from outside the path yields no result. Results may include paths that do not exist. Immutable.
  */
 public final class VersionPaths {
-    /** Rules can multiply the ways back. */
+    /** Each rule can multiply the number of reverse mappings. */
     private static final int MAX_PATHS = 16;
 
     private final List<List<PathRule>> forward;
     private final List<List<PathRule>> back;
 
-    /** @param chain from the version that clients ask for to the one that backends speak; empty: that is the same */
+    /** @param chain from the client's version to the backend's; empty if they are the same */
     public VersionPaths(List<Adaptation> chain) {
         forward = chain.stream()
                 .map(one -> rules(one, path -> new PathRule(path.from(), path.to())))
@@ -31,7 +30,7 @@ public final class VersionPaths {
                 .toList();
     }
 
-    /** Whatever their conditions are: who changes a resource has another method than who asks for it. */
+    /** Ignores conditions, because a resource is written and read with different methods. */
     private static List<PathRule> rules(Adaptation adaptation, Function<AdaptationRule.Path, PathRule> made) {
         return adaptation.request().stream()
                 .map(AdaptationRule::action)
@@ -41,14 +40,14 @@ public final class VersionPaths {
                 .toList();
     }
 
-    /** What backends may know the path as. */
+    /** The backend paths that {@code path} may map to. */
     public Set<String> toEnd(String path) {
         Set<String> known = new LinkedHashSet<>(Set.of(path));
         forward.forEach(rules -> through(rules, known));
         return known;
     }
 
-    /** What clients of this version may know as {@code path}, which is of the version at the end. */
+    /** The paths in this version that may map to the backend's {@code path}. */
     public Set<String> fromEnd(String path) {
         Set<String> known = new LinkedHashSet<>(Set.of(path));
         for (int i = back.size() - 1; i >= 0; i--) {
@@ -75,7 +74,7 @@ public final class VersionPaths {
                 try {
                     made.add(rule.build(parameters));
                 } catch (NotAdaptable fromElsewhere) {
-                    // A parameter that no path has.
+                    // The parameter does not come from the path.
                 }
             }
         }

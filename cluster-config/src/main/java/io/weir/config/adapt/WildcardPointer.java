@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON Pointer (RFC 6901) in which {@code *} is each element of an array. Of two parts: as far as the last {@code *}, whose
- * places are visited one by one, and what is reached from each of them. Immutable.
+ * A JSON Pointer (RFC 6901) in which {@code *} selects every array element. The prefix up to the last {@code *} selects
+ * the slots to visit; the rest is resolved against each of them. Immutable.
  */
 final class WildcardPointer {
     private static final String EACH = "*";
@@ -34,12 +34,12 @@ final class WildcardPointer {
         return new WildcardPointer(text, Arrays.copyOf(tokens, last), Arrays.copyOfRange(tokens, last, tokens.length));
     }
 
-    /** Whether it is for the same elements as {@code other}. */
+    /** Whether it visits the same elements as {@code other}. */
     boolean visitsAs(WildcardPointer other) {
         return Arrays.equals(each, other.each);
     }
 
-    /** Whether it leads to one place at most. */
+    /** Whether it selects at most one location. */
     boolean isSingle() {
         return each.length == 0;
     }
@@ -49,12 +49,12 @@ final class WildcardPointer {
         return text;
     }
 
-    /** What is done with each place that a pointer's first part leads to. */
+    /** Called for each slot that the prefix selects. */
     interface Visit {
         void at(Slot base) throws NotAdaptable;
     }
 
-    /** From the last element to the first, so that elements may go. */
+    /** Visits in reverse order, so that elements can be removed. */
     void visit(Message message, Visit visit) throws NotAdaptable {
         visit(new Slot.Root(message), 0, visit);
     }
@@ -80,7 +80,7 @@ final class WildcardPointer {
         }
     }
 
-    /** The place from {@code base}, or null: nothing leads there. */
+    /** The slot relative to {@code base}, or null if unreachable. */
     @Nullable
     Slot find(Slot base) {
         Slot slot = base;
@@ -94,14 +94,14 @@ final class WildcardPointer {
         return slot;
     }
 
-    /** The value from {@code base}, or null. */
+    /** The value relative to {@code base}, or null. */
     @Nullable
     JsonNode value(Slot base) {
         Slot slot = find(base);
         return slot == null ? null : slot.get();
     }
 
-    /** Puts it there; objects on the way that are missing are made. False: the way leads through something that is none. */
+    /** Sets the value, creating missing parent objects. Returns false if a parent is not an object. */
     boolean put(Slot base, JsonNode value) {
         Slot slot = base;
         for (String token : rest) {
@@ -120,8 +120,8 @@ final class WildcardPointer {
     }
 
     /**
-     * In a partial update null takes away all that is behind it, and an array is replaced as a whole: a value that would go behind
-     * the one, or into an element of an array that is not there, would change something else.
+     * In a partial update, null deletes a subtree and an array is replaced whole. Writing below a null or into a
+     * missing array would therefore change other data, and is rejected.
      */
     void checkPartial(Slot base) throws NotAdaptable {
         Slot slot = base;
@@ -137,10 +137,7 @@ final class WildcardPointer {
         }
     }
 
-    /**
-     * Whether something without members (null, in a partial update) stands in place of what has the value, and that is not
-     * what {@code other} is within, too.
-     */
+    /** Whether a scalar (null, in a partial update) replaces an ancestor that is not shared with {@code other}. */
     boolean isCleared(Slot base, @Nullable WildcardPointer other) {
         Slot slot = base;
         for (int i = 0; i < rest.length; i++) {
@@ -156,7 +153,7 @@ final class WildcardPointer {
         return false;
     }
 
-    /** Whether there is something in place of the array whose elements it visits. */
+    /** Whether the body has any value at the location of the visited array. */
     boolean isArrayNamed(Message message) {
         JsonNode node = message.body();
         for (String token : each) {
@@ -169,7 +166,7 @@ final class WildcardPointer {
         return node != null;
     }
 
-    /** Whether it leads no further than to the places that it visits. */
+    /** Whether the pointer ends at the visited slots. */
     boolean endsThere() {
         return rest.length == 0;
     }

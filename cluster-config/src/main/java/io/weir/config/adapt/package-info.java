@@ -1,7 +1,4 @@
-/**
- * Messages of one version made into those of another: rules compiled, pure. Open {@link
- * io.weir.config.adapt.AdaptationChain} first.
- */
+/** Converts messages between API versions with compiled rules. Pure. Start with {@link io.weir.config.adapt.AdaptationChain}. */
 @NullMarked
 package io.weir.config.adapt;
 

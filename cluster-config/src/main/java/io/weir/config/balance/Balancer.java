@@ -6,13 +6,13 @@ package io.weir.config.balance;
  */
 public interface Balancer {
     /**
-     * @param weights of the endpoints in the order in which they are written; 0: the endpoint cannot be used now. Only the first {@code
-     *     count} are valid, and only during the call
-     * @return the index of the endpoint, or -1 when all weights are 0
+     * @param weights endpoint weights in configuration order; 0 means unavailable. Only the first {@code count} are
+     *     valid, and only during the call
+     * @return the endpoint index, or -1 if all weights are 0
      */
     int pick(int[] weights, int count, Request request);
 
-    /** What a choice can depend on. */
+    /** The inputs of a balancing decision. */
     interface Request {
         /** Requests in progress at the endpoint, from all nodes. */
         long load(int endpoint);

@@ -1,6 +1,6 @@
 package io.weir.config.balance;
 
-/** The first endpoint that can be used, in the order in which they are written: the others are standbys. */
+/** Picks the first available endpoint in configuration order; the others are standbys. */
 public final class First implements Balancer {
     @Override
     public int pick(int[] weights, int count, Request request) {

@@ -1,11 +1,12 @@
 package io.weir.config.balance;
 
 /**
- * The candidate with the least under way for its weight. Few candidates are all looked at; of many, the better of two
- * drawn ones is nearly as good (Mitzenmacher, "The Power of Two Choices", 2001) and does not send every loop to the same.
+ * Picks the endpoint with the fewest active requests per weight. Small sets are scanned. For large sets the better of
+ * two random picks is nearly as good (Mitzenmacher, "The Power of Two Choices", 2001) and keeps event loops from all
+ * choosing the same endpoint.
  */
 public final class LeastRequest implements Balancer {
-    /** From so many candidates on, two are drawn. */
+    /** Minimum number of candidates for two random choices. */
     static final int DRAW_FROM = 8;
 
     @Override
@@ -42,7 +43,7 @@ public final class LeastRequest implements Balancer {
         return other >= 0 && lighter(request.load(other), weights[other], request.load(one), kept) ? other : one;
     }
 
-    /** Whether a has less for its weight, counting the request to come: {@code (a + 1) / wa < (b + 1) / wb}. */
+    /** Compares load per weight, including the new request: {@code (a + 1) / wa < (b + 1) / wb}. */
     private static boolean lighter(long a, int weightA, long b, int weightB) {
         return (a + 1) * weightB < (b + 1) * weightA;
     }

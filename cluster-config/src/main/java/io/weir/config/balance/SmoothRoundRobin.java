@@ -1,14 +1,15 @@
 package io.weir.config.balance;
 
 /**
- * Smooth weighted round robin (nginx's): each candidate gains its weight, the one that has most goes next and pays the
- * total. Weights 5, 1, 1 give a a b a c a a, not a a a a a b c. Mutable: the turns of one loop and upstream.
+ * Smooth weighted round robin, as in nginx: each candidate gains its weight in credit, and the one with the most is
+ * picked and loses the total. Weights 5, 1, 1 give a a b a c a a, not a a a a a b c. Mutable; one per event loop and
+ * upstream.
  */
 public final class SmoothRoundRobin implements Balancer {
     private final long[] credit;
     private final int first;
 
-    /** @param seed which of equal candidates begins, so that not all loops begin with the same */
+    /** @param seed breaks ties, so that event loops start with different candidates */
     public SmoothRoundRobin(int candidates, long seed) {
         credit = new long[candidates];
         first = candidates == 0 ? 0 : (int) Long.remainderUnsigned(seed, candidates);
@@ -31,7 +32,7 @@ public final class SmoothRoundRobin implements Balancer {
                     best = i;
                 }
             } else {
-                // A candidate that was away must not come back with the credit or the debt of another time.
+                // An unavailable candidate must not return with stale credit.
                 credit[i] = 0;
             }
         }

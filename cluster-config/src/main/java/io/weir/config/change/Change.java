@@ -2,9 +2,9 @@ package io.weir.config.change;
 
 import io.weir.config.model.EnumWords;
 
-/** What happens to one named resource. */
+/** A change to one named resource. */
 public record Change(Kind kind, String name, What what) {
-    /** The lists of the document, in its order. */
+    /** The sections of the configuration, in order. */
     public enum Kind {
         LISTENER,
         UPSTREAM,
@@ -13,11 +13,10 @@ public record Change(Kind kind, String name, What what) {
         ROUTE,
         CONSUMER,
         CERTIFICATE,
-        /** What is changed is called by its field. */
+        /** The name of the change is the changed field. */
         DEFAULTS
     }
 
-    /** The three things that can happen. */
     public enum What {
         ADDED,
         CHANGED,

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Finds what changes from one document to another, resource by resource. Linear in their sizes. */
+/** Compares two configurations resource by resource, in linear time. */
 public final class DocumentDiff {
     private final List<Change> changes = new ArrayList<>();
 
     private DocumentDiff() {}
 
-    /** In the document's order; removed resources come last in their kind. Empty if only an order changed. */
+    /** In configuration order, with removals last within each kind. Reordering is not a change. */
     public static List<Change> between(GatewayDocument before, GatewayDocument after) {
         DocumentDiff diff = new DocumentDiff();
         diff.compare(Change.Kind.LISTENER, before.listeners(), after.listeners(), Listener::name);

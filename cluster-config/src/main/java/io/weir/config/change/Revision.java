@@ -3,11 +3,11 @@ package io.weir.config.change;
 import java.time.Instant;
 
 /**
- * One version of the cluster's document.
+ * One version of the cluster's configuration.
  *
- * @param number from 1; 0 stands for no document yet
- * @param hash lower-case hex SHA-256 of the canonical document
+ * @param number starts at 1; 0 means no configuration yet
+ * @param hash lower-case hex SHA-256 of the canonical form
  * @param instant when it was proposed, by the writer's clock
- * @param author who proposed it, e.g. {@code admin} or a node's name
+ * @param author e.g. {@code admin} or a node name
  */
 public record Revision(long number, String hash, Instant instant, String author) {}

@@ -14,14 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/**
- * Lets two revisions share what is equal in them. Both are in memory while one follows the other, and most changes are
- * small. Pure.
- */
+/** Shares equal items between two revisions. Both are in memory during an update, and most changes are small. Pure. */
 public final class SharedItems {
     private SharedItems() {}
 
-    /** A document equal to {@code next}, with the items of {@code before} where they are equal. */
+    /** A configuration equal to {@code next} that reuses the unchanged items of {@code before}. */
     public static GatewayDocument of(GatewayDocument before, GatewayDocument next) {
         return new GatewayDocument(
                 share(before.listeners(), next.listeners(), Listener::name),

@@ -1,6 +1,4 @@
-/**
- * What changes between two documents, and revisions. Pure.
- */
+/** Configuration revisions and their differences. Pure. */
 @NullMarked
 package io.weir.config.change;
 

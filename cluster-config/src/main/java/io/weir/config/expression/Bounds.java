@@ -14,19 +14,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Looks through checked expressions for what could cost too much, and for what they speak of. */
+/** Finds expensive constructs and referenced variables in type-checked expressions. */
 final class Bounds {
-    /** Steps of the programs that the regular expressions of one text become, together. */
+    /** Limit on the total program size of all regular expressions in one expression. */
     static final int MAX_REGEX = 300;
 
-    /** How often all counted repetitions of a regular expression together may unfold a part of it. */
+    /** Limit on the product of the counted repetitions in a regular expression. */
     private static final long MAX_REPETITIONS = 10_000;
 
     private static final Set<String> JOINING = Set.of("add_string", "add_list", "add_bytes");
 
     private Bounds() {}
 
-    /** Each with what is too much; none for expressions that may run. */
+    /** One message per violated limit; empty if the expression may run. */
     static List<String> excesses(CelAbstractSyntaxTree tree) {
         List<String> excesses = new ArrayList<>();
         int regexes = 0;
@@ -87,7 +87,7 @@ final class Bounds {
                 .isPresent();
     }
 
-    /** How many steps {@code text.matches(pattern)} or {@code matches(text, pattern)} has. */
+    /** The regex program size of {@code text.matches(pattern)} or {@code matches(text, pattern)}. */
     private static int regex(CelNavigableExpr node, List<String> excesses) {
         if (isInLoop(node)) {
             excesses.add("has a regular expression within a loop");
@@ -109,7 +109,7 @@ final class Bounds {
         }
     }
 
-    /** The product of all counts in braces, since one may be within another; what compiling makes of a pattern grows with it. */
+    /** The product of all counts in braces, since they may nest. The compiled size grows with it. */
     private static long repetitions(String pattern) {
         long product = 1;
         boolean inBraces = false;

@@ -19,16 +19,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition in CEL, compiled and type-checked. What an evaluation may cost is bounded: the text is short, texts and lists
- * cannot be joined, loops are not nested and make {@value #MAX_ITERATIONS} steps at most, regular expressions are small
- * constants outside of loops, matched in linear time; and longer values than {@value #MAX_VALUE_LENGTH} characters are not
- * known. Immutable, thread-safe.
+ * A compiled, type-checked CEL condition with bounded cost: the source is short, strings and lists cannot be
+ * concatenated, loops cannot nest and run at most {@value #MAX_ITERATIONS} iterations, and regular expressions are
+ * small constants outside loops, matched in linear time. Values longer than {@value #MAX_VALUE_LENGTH} characters count
+ * as unknown. Immutable, thread-safe.
  */
 public final class Expression {
-    /** Characters of a text. */
+    /** Maximum source length in characters. */
     public static final int MAX_LENGTH = 2_000;
 
-    /** Characters of a value of the request. */
+    /** Maximum length of a request value in characters. */
     public static final int MAX_VALUE_LENGTH = 4_096;
 
     static final int MAX_ITERATIONS = 256;
@@ -53,12 +53,9 @@ public final class Expression {
 
     private final CelRuntime.Program program;
 
-    /** Brings the value of a variable when it is needed. */
+    /** Resolves variables on demand. */
     public interface Values {
-        /**
-         * The value of one of {@link Variables}: text, a truth, a number, a list or a map of such; null when it is not
-         * known.
-         */
+        /** The value of one of {@link Variables}: a string, boolean, number, list or map; null if unknown. */
         @Nullable
         Object value(String variable);
     }
@@ -81,10 +78,10 @@ public final class Expression {
     }
 
     /**
-     * What a text says, checked.
+     * The result of checking an expression.
      *
-     * @param mistakes each with the character where it is; empty: it is an expression
-     * @param variables the {@link Variables} that it speaks of; empty when there are mistakes
+     * @param mistakes errors with their character position; empty if valid
+     * @param variables the referenced {@link Variables}; empty if there are errors
      */
     public record Checked(List<String> mistakes, Set<String> variables) {}
 
@@ -108,7 +105,7 @@ public final class Expression {
         return column < 0 ? message : message + " (at character " + (column + 1) + ")";
     }
 
-    /** Of a text in which {@link #check} finds no mistakes. */
+    /** Compiles an expression that passed {@link #check}. */
     public static Expression of(String text) {
         try {
             return new Expression(RUNTIME.createProgram(tree(COMPILER.compile(text))));
@@ -131,7 +128,7 @@ public final class Expression {
                 : Optional.ofNullable(value);
     }
 
-    /** Whether the condition holds; empty when that cannot be told, because something is not known or cannot be computed. */
+    /** Evaluates the condition; empty if an input is unknown or evaluation fails. */
     public Optional<Boolean> holds(Values values) {
         try {
             Object result = program.eval(name -> found(values.value(name)));

@@ -6,7 +6,7 @@ import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import java.util.Map;
 
-/** What kind of value each of {@link Variables} has. Apart from them, because it loads CEL: who uses none pays nothing. */
+/** The types of {@link Variables}. A separate class, so that CEL is loaded only when it is used. */
 final class VariableTypes {
     private static final CelType TEXTS = ListType.create(SimpleType.STRING);
 

@@ -2,12 +2,12 @@ package io.weir.config.expression;
 
 import java.util.List;
 
-/** What an expression may speak of; the same names as in docs/policies/authorize.md. */
+/** The variables available to expressions, as listed in docs/policies/authorize.md. */
 public final class Variables {
     public static final String METHOD = "request.method";
     public static final String HOST = "request.host";
     public static final String PATH = "request.path";
-    /** Names in lower case; of several fields of a name all values with commas between. */
+    /** Keyed by lower-case name; repeated headers are joined with commas. */
     public static final String HEADERS = "request.headers";
 
     public static final String SECURE = "request.secure";
@@ -43,12 +43,12 @@ public final class Variables {
 
     private Variables() {}
 
-    /** All of them, for messages. */
+    /** All variable names, for error messages. */
     public static String names() {
         return String.join(", ", ALL);
     }
 
-    /** Whether it can be told only of somebody who has been identified. */
+    /** Whether the variable requires an authenticated consumer. */
     public static boolean isOfConsumer(String variable) {
         return variable.startsWith("consumer.");
     }

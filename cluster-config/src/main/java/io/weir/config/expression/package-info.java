@@ -1,7 +1,4 @@
-/**
- * Expressions about a request (CEL): what they may speak of, and the bounds of what they may cost. Open {@link
- * io.weir.config.expression.Expression} first.
- */
+/** CEL expressions over a request: their variables and cost limits. Start with {@link io.weir.config.expression.Expression}. */
 @NullMarked
 package io.weir.config.expression;
 

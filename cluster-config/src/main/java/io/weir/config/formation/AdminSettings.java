@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Reads {@code weir.admin}: where the admin API listens and how. Plaintext only where nobody else can listen in. */
+/** Reads {@code weir.admin}, the admin API listener. Plaintext requires loopback or an explicit opt-in. */
 final class AdminSettings {
     private static final String TLS = "weir.admin.tls";
     private static final String CLIENTS = "a name of a client certificate, or its distinguished name";
@@ -55,7 +55,7 @@ final class AdminSettings {
                 : Optional.empty();
     }
 
-    /** Who has which role: lists of texts under {@code prefix}. */
+    /** Reads the members of each role from the lists under {@code prefix}. */
     static NodeSettings.AdminClients roles(SettingReader reader, String prefix, String expected) {
         return new NodeSettings.AdminClients(
                 texts(reader, prefix + "viewers", expected),
@@ -75,7 +75,7 @@ final class AdminSettings {
         return text.isBlank() || text.length() > MAX_LENGTH ? Optional.empty() : Optional.of(text);
     }
 
-    /** Without asking anybody what a name means. */
+    /** Does no DNS lookup. */
     static boolean isLoopback(String host) {
         String lower = host.toLowerCase(Locale.ROOT);
         return lower.equals("localhost")
@@ -84,7 +84,7 @@ final class AdminSettings {
                 || lower.matches("127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}");
     }
 
-    /** Reads {@code weir.admin.oidc}: whose tokens the admin API takes. */
+    /** Reads {@code weir.admin.oidc}, the token issuer that the admin API trusts. */
     private static final class AdminOidcSettings {
         private static final String KEY = "weir.admin.oidc.";
         private static final String CLAIM = "a claim's name, e.g. groups or realm_access.roles";

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads {@code weir.cluster.tls}: all of it or nothing, and nothing only where nobody else listens. */
+/** Reads {@code weir.cluster.tls}. Plaintext requires the local profile or an explicit opt-in. */
 final class ClusterTlsSettings {
     private static final String KEY = "weir.cluster.tls";
 

@@ -7,17 +7,17 @@ import java.util.Map;
 
 /** The configuration that the control plane's actor system runs on. */
 public final class ControlPlane {
-    /** Of the actor system: part of every address, so the same on each node. */
+    /** The actor system's name. It is part of every address, so it must be the same on all nodes. */
     public static final String SYSTEM_NAME = "weir";
 
-    /** Distributed data whose key begins so is on each node's disk before a write is acknowledged. */
+    /** Distributed data with this key prefix is written to each node's disk before it is acknowledged. */
     public static final String DURABLE_PREFIX = "durable-";
 
     private ControlPlane() {}
 
     /**
-     * Complete and resolved. What the operator set under {@code pekko} wins over Weir's own, but not over what the
-     * settings say of addresses and directories.
+     * The complete, resolved configuration. The operator's {@code pekko} section overrides Weir's defaults, but not
+     * addresses and directories from the node settings.
      */
     public static Config pekkoConfig(NodeSettings settings) {
         Map<String, Object> own = new LinkedHashMap<>();
@@ -27,7 +27,7 @@ public final class ControlPlane {
         own.put(
                 "pekko.remote.artery.canonical.port",
                 settings.cluster().address().port());
-        // A directory that ends in "ddata" would get the port in its name: lost after a restart on another port.
+        // Pekko appends the port to a directory ending in "ddata", so a port change would lose the data.
         own.put(
                 "pekko.cluster.distributed-data.durable.lmdb.dir",
                 settings.dataDir().resolve("durable").toAbsolutePath().toString());

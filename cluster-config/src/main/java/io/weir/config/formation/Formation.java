@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Reads a node's settings. Open {@code defaults.conf} beside this class for what there is to set. */
+/** Reads a node's settings. See {@code defaults.conf} in this package for all keys. */
 public final class Formation {
     private static final String HOST = "a host or an IP address that the other nodes can reach";
 
@@ -57,7 +57,7 @@ public final class Formation {
         return settings;
     }
 
-    /** The same after a restart, different for several nodes on one machine. */
+    /** Stable across restarts, and distinct for nodes on one machine. */
     private static String defaultName(String hostName, int offset) {
         String host = hostName.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
         String base = host.isEmpty() ? "node" : host.substring(0, Math.min(80, host.length()));

@@ -4,13 +4,13 @@ import io.weir.config.model.EnumWords;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What a node does that cannot reach a majority of the others. */
+/** The behaviour of a node that cannot reach a majority. */
 public enum Isolated {
-    /** It serves with what it has. */
+    /** Keeps serving with its last known state. */
     SERVE,
-    /** It serves but for requests that are let in by a credential: that may have been revoked. */
+    /** Keeps serving, but rejects requests that rely on a credential, which may have been revoked. */
     REFUSE_CREDENTIALS,
-    /** It ends. */
+    /** Shuts down. */
     STOP;
 
     static final String WORDS = "serve, refuse-credentials, stop";

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Lays the sources of settings over each other and finds keys that nobody knows. */
+/** Merges the sources of settings and reports unknown keys. */
 final class Layers {
     /** Sections that are not Weir's own, but are passed on. */
     private static final Set<String> FOREIGN = Set.of("pekko");
@@ -30,7 +30,7 @@ final class Layers {
         this.problems = problems;
     }
 
-    /** What the operator said: file under environment under {@code --set}. */
+    /** The operator's settings: {@code --set} overrides the environment, which overrides the file. */
     Config said(Sources sources) {
         Config said = sets(sources.sets())
                 .withFallback(environment(sources.environment()))
@@ -45,7 +45,7 @@ final class Layers {
         }
     }
 
-    /** Under what was said: the profile, then the defaults. */
+    /** Adds the profile and then the defaults as fallbacks. */
     static Config complete(Config said, Profile profile) {
         String name = "profile-" + EnumWords.of(profile) + ".conf";
         return said.withFallback(resource(name))
@@ -60,8 +60,7 @@ final class Layers {
 
     private Config file(java.nio.file.Path path) {
         try {
-            NamedFiles.text(
-                    "--config", path); // what the library says of a folder or a file without permission is hard to read
+            NamedFiles.text("--config", path); // the library's message for a directory or an unreadable file is unclear
             ConfigParseOptions mustExist = ConfigParseOptions.defaults().setAllowMissing(false);
             return longForm(ConfigFactory.parseFile(path.toFile(), mustExist));
         } catch (ConfigException.Parse | IOException e) {
@@ -101,7 +100,7 @@ final class Layers {
         return config;
     }
 
-    /** {@code weir.access-log = stdout} is short for {@code weir.access-log.output = stdout}; earlier names get their new ones. */
+    /** Expands {@code weir.access-log = stdout} to {@code weir.access-log.output = stdout} and maps renamed keys. */
     private static Config longForm(Config config) {
         Config longForm = config;
         if (config.hasPath(SHORT_LOG) && config.getValue(SHORT_LOG).valueType() != ConfigValueType.OBJECT) {

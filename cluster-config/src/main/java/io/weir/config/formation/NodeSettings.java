@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one node is told at its start (never changed while it runs). Read by {@link Formation}.
+ * A node's startup settings, fixed while it runs. Read by {@link Formation}.
  *
  * @param name unique in the cluster
- * @param dataDir what must survive a restart; may not exist yet
- * @param portOffset added to the port of each listener, 0 to 60000
- * @param document applied if the cluster has none
- * @param shutdownGrace how long what is in flight may take after SIGTERM
- * @param pekko what the operator set under {@code pekko} herself
- * @param healthAddress where health checks are served in plaintext, beside the admin API; port 0: the system chooses
- * @param shutdownDelay how long listeners go on accepting after SIGTERM, while the node reports that it is not ready
- * @param isolated what the node does while it cannot reach a majority of the others
+ * @param dataDir holds persistent state; may not exist yet
+ * @param portOffset added to each listener port, 0 to 60000
+ * @param document the configuration to apply if the cluster has none
+ * @param shutdownGrace time for in-flight requests after SIGTERM
+ * @param pekko the operator's {@code pekko} section
+ * @param healthAddress a plaintext health endpoint in addition to the admin API; port 0 is ephemeral
+ * @param shutdownDelay how long listeners keep accepting after SIGTERM while the node reports not ready
+ * @param isolated the behaviour while no majority is reachable
  */
 public record NodeSettings(
         Profile profile,
@@ -37,7 +37,7 @@ public record NodeSettings(
         Duration shutdownDelay,
         Isolated isolated) {
 
-    /** Health checks at the admin API only, and no delay. */
+    /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
             Profile profile,
             Transport transport,
@@ -67,7 +67,7 @@ public record NodeSettings(
                 Isolated.SERVE);
     }
 
-    /** The same for a node that looks for nobody. */
+    /** A copy for a standalone node, without peer discovery. */
     public NodeSettings alone() {
         Cluster own = new Cluster(
                 cluster.address,
@@ -95,10 +95,10 @@ public record NodeSettings(
     }
 
     /**
-     * @param address port 0: the system chooses
-     * @param hosts names that clients call it by, beside its address and those of the loopback
-     * @param tls empty: plaintext
-     * @param oidc whose tokens are taken beside the node's and the cluster's own; empty: nobody's
+     * @param address port 0 is ephemeral
+     * @param hosts accepted host names besides its address and loopback
+     * @param tls empty for plaintext
+     * @param oidc an issuer whose tokens are accepted besides the node's and the cluster's own
      */
     public record Admin(
             HostPort address, Path tokenFile, List<String> hosts, Optional<AdminTls> tls, Optional<AdminOidc> oidc) {
@@ -111,21 +111,21 @@ public record NodeSettings(
             this(address, tokenFile, List.of(), Optional.empty(), Optional.empty());
         }
 
-        /** Whether nobody but this machine can reach it. */
+        /** Whether it is reachable only from this machine. */
         public boolean isLoopback() {
             return AdminSettings.isLoopback(address.host());
         }
     }
 
     /**
-     * PEM files, read again while the node runs.
+     * PEM files, reloaded at run time.
      *
-     * @param trust the authorities of client certificates; empty: clients show none
-     * @param required who shows no certificate is only told of the node's health
+     * @param trust CAs for client certificates; empty disables them
+     * @param required limits clients without a certificate to the health endpoints
      */
     public record AdminTls(Path certificate, Path key, Optional<Path> trust, boolean required, AdminClients clients) {}
 
-    /** Who has which role: names of client certificates, alternative or distinguished, or values of a token's claim. */
+    /** The members of each role: certificate SANs or distinguished names, or token claim values. */
     public record AdminClients(List<String> viewers, List<String> operators, List<String> admins) {
         public AdminClients {
             viewers = List.copyOf(viewers);
@@ -139,14 +139,14 @@ public record NodeSettings(
     }
 
     /**
-     * An issuer of tokens (OpenID Connect, RFC 9068) whose holders may ask the admin API.
+     * A token issuer (OpenID Connect, RFC 9068) trusted by the admin API.
      *
-     * @param issuer exactly the tokens' {@code iss}
-     * @param audience one of them must be in {@code aud}; never empty
-     * @param jwks where its keys are; empty: found by discovery
-     * @param trust authorities that are believed there, PEM; empty: those that the system believes
-     * @param nameClaim what a holder is called in the history and the audit log
-     * @param roleClaim where the values of {@code roles} are looked for
+     * @param issuer must equal {@code iss}
+     * @param audience one must be in {@code aud}; never empty
+     * @param jwks the key set's location; empty uses discovery
+     * @param trust CAs for the issuer, as PEM; empty uses the system trust store
+     * @param nameClaim names the caller in the history and the audit log
+     * @param roleClaim the claim matched against {@code roles}
      */
     public record AdminOidc(
             String issuer,
@@ -162,13 +162,14 @@ public record NodeSettings(
     }
 
     /**
-     * @param address where the other nodes reach this one; port 0: the system chooses
-     * @param seeds some members, maybe this node itself; empty: found otherwise, or a cluster of one
-     * @param discoveryService a DNS name that stands for all nodes
-     * @param formAfter the lowest address, or a majority of the seeds, forms a cluster when the others have not answered for so long
-     * @param tls empty: the traffic between nodes is plaintext
-     * @param secretFile holds the secret that the nodes share; empty: nothing secret can be kept or replicated
-     * @param peerPort where other nodes' caches ask this one's, at the same host; 0: the system chooses
+     * @param address where other nodes reach this one; port 0 is ephemeral
+     * @param seeds may include this node; empty for discovery or a single-node cluster
+     * @param discoveryService a DNS name that resolves to all nodes
+     * @param formAfter how long to wait for the others before the lowest address, or a majority of the seeds, forms a
+     *     cluster
+     * @param tls empty for plaintext between nodes
+     * @param secretFile holds the cluster secret; without it secrets cannot be stored or replicated
+     * @param peerPort the peer cache port on the same host; 0 is ephemeral
      */
     public record Cluster(
             HostPort address,
@@ -182,7 +183,7 @@ public record NodeSettings(
             seeds = List.copyOf(seeds);
         }
 
-        /** The system chooses the port of the cache. */
+        /** With an ephemeral peer cache port. */
         public Cluster(
                 HostPort address,
                 List<HostPort> seeds,
@@ -195,16 +196,16 @@ public record NodeSettings(
     }
 
     /**
-     * What a node shows to the others, and whom it believes: PEM files, read again while it runs.
+     * PEM files for mutual TLS between nodes, reloaded at run time.
      *
-     * @param trust the authorities of nodes, and of nobody else
+     * @param trust CAs that issue node certificates only
      */
     public record ClusterTls(Path certificate, Path key, Path trust) {}
 
     /**
-     * @param to where the lines go
-     * @param rotateBytes a file that has grown to this is put aside
-     * @param keep so many files put aside are kept; 0 keeps none
+     * @param to the output
+     * @param rotateBytes the file size that triggers rotation
+     * @param keep the number of rotated files to keep; may be 0
      */
     public record AccessLog(Target to, long rotateBytes, int keep) {}
 

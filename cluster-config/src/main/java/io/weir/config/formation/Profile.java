@@ -1,10 +1,10 @@
 package io.weir.config.formation;
 
-/** Where the other nodes are looked for. */
+/** How other nodes are discovered. */
 public enum Profile {
     /** On this machine; a cluster of one unless seeds are named. */
     LOCAL,
-    /** At addresses that are known beforehand. */
+    /** At fixed addresses. */
     STATIC,
     /** Behind the DNS name of a headless service. */
     KUBERNETES

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Every setting there is, and what it is called in the environment. */
+/** All setting keys and their environment variable names. */
 final class SettingKeys {
     static final List<String> ALL = List.of(
             "weir.profile",
@@ -71,8 +71,8 @@ final class SettingKeys {
     }
 
     /**
-     * The settings in an environment. A variable that is a slip away from one of ours is a problem; other {@code WEIR_}
-     * variables are not ours to judge (Kubernetes makes some for a service called weir, launchers have their own).
+     * Extracts settings from the environment and reports likely typos. Other {@code WEIR_} variables are ignored:
+     * Kubernetes defines some for a service named weir, and launchers have their own.
      */
     static Map<String, String> fromEnvironment(Map<String, String> environment, List<String> problems) {
         Map<String, String> settings = new java.util.TreeMap<>();

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/** Reads single settings; notes each problem with the file and line it comes from and goes on with a stand-in. */
+/** Reads individual settings. Records each problem with its file and line, and continues with a placeholder. */
 final class SettingReader {
     private final Config config;
     private final List<String> problems;
@@ -23,7 +23,7 @@ final class SettingReader {
         this.problems = problems;
     }
 
-    /** The setting, if it is there and {@code parse} takes it. */
+    /** The setting, if present and accepted by {@code parse}. */
     <T> Optional<T> value(String key, Function<String, Optional<T>> parse, String expected) {
         if (!config.hasPath(key)) {
             return Optional.empty();
@@ -45,7 +45,7 @@ final class SettingReader {
         return value(key, parse, expected).orElse(standIn);
     }
 
-    /** A list, or one text with commas. */
+    /** A list or a comma-separated string. */
     <T> List<T> list(String key, Function<String, Optional<T>> parse, String expected) {
         if (!config.hasPath(key)) {
             return List.of();

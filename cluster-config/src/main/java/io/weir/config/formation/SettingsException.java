@@ -2,7 +2,7 @@ package io.weir.config.formation;
 
 import java.util.List;
 
-/** The settings are wrong: the node must not start. Carries every problem, each with where it comes from. */
+/** Invalid settings that prevent startup. Lists every problem with its origin. */
 public final class SettingsException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where settings come from, the later ones winning: defaults, profile, {@code file}, {@code environment}, {@code sets}.
+ * The sources of settings, in rising precedence: defaults, profile, {@code file}, {@code environment}, {@code sets}.
  *
  * @param file HOCON ({@code --config FILE})
- * @param sets {@code key=value} each ({@code --set})
- * @param environment of the process; {@code WEIR_NODE_NAME} is {@code weir.node.name}
- * @param hostName the default of the node's name
+ * @param sets {@code key=value} pairs ({@code --set})
+ * @param environment e.g. {@code WEIR_NODE_NAME} for {@code weir.node.name}
+ * @param hostName the default node name
  */
 public record Sources(Optional<Path> file, List<String> sets, Map<String, String> environment, String hostName) {
     public Sources {
@@ -21,7 +21,7 @@ public record Sources(Optional<Path> file, List<String> sets, Map<String, String
         environment = Map.copyOf(environment);
     }
 
-    /** Those of this process. */
+    /** Uses this process's environment and host name. */
     public static Sources ofProcess(Optional<Path> file, List<String> sets) {
         return new Sources(file, sets, System.getenv(), localName());
     }

@@ -1,8 +1,8 @@
 package io.weir.config.formation;
 
-/** How the data plane talks to the kernel. */
+/** The I/O transport of the data plane. */
 public enum Transport {
-    /** The first of the others that works here. */
+    /** The first available transport. */
     AUTO,
     IO_URING,
     EPOLL,

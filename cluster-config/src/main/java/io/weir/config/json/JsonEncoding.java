@@ -9,20 +9,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** JSON in encodings that it had before RFC 8259, or never had, and that clients send all the same. */
+/** Handles JSON in encodings that RFC 8259 does not allow but clients still send. */
 public final class JsonEncoding {
     public static final String SENT_AS_FORM = "The body is JSON, but its Content-Type declares a form";
 
     private JsonEncoding() {}
 
-    /** Whether a form is an object, or a list of them, that came by the type that is curl's default: no form begins so. */
+    /** Detects JSON sent with curl's default form content type. No real form starts this way. */
     public static boolean isSentAsForm(String form) {
         String begin = form.substring(0, Math.min(form.length(), 100)).stripLeading();
         return begin.startsWith("{")
                 || begin.startsWith("[") && begin.substring(1).stripLeading().startsWith("{");
     }
 
-    /** Null: it is none that is read here. */
+    /** Null if the charset is unsupported. */
     private static @Nullable Charset of(String charset) {
         return switch (charset) {
             case "", "utf-8", "utf8", "us-ascii" -> StandardCharsets.UTF_8;
@@ -35,7 +35,7 @@ public final class JsonEncoding {
         };
     }
 
-    /** @param charset as {@link MediaType} has it */
+    /** @param charset from {@link MediaType} */
     public static boolean isKnown(String charset) {
         return of(charset) != null;
     }
@@ -56,7 +56,7 @@ public final class JsonEncoding {
         return kept.toString();
     }
 
-    /** The same text; null when it is none in that encoding. What is said to be UTF-8 is left to whoever reads it. */
+    /** Transcodes to UTF-8; null if the input is malformed. UTF-8 input is left for the parser to check. */
     public static byte @Nullable [] utf8(byte[] body, String charset) {
         Charset known = of(charset);
         if (known == null || known.equals(StandardCharsets.UTF_8)) {

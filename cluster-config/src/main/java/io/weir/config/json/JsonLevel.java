@@ -20,7 +20,7 @@ public final class JsonLevel {
     private String name = "";
     private int count;
 
-    /** @param wanted whether a tree is made */
+    /** @param wanted whether to build a tree */
     JsonLevel(@Nullable JsonLevel parent, boolean object, boolean wanted) {
         this.parent = parent;
         this.object = object;
@@ -50,7 +50,7 @@ public final class JsonLevel {
         return count;
     }
 
-    /** The next value is this member's; false: there was one of that name before. */
+    /** Starts a member. Returns false for a duplicate name. */
     boolean name(String next) {
         name = next;
         count++;
@@ -68,10 +68,7 @@ public final class JsonLevel {
         }
     }
 
-    /**
-     * JSON Pointer (RFC 6901) of the member or item of {@code level} that was read last, or is to be {@code next}; of the
-     * whole text when there is none.
-     */
+    /** The JSON Pointer (RFC 6901) of the last or {@code next} child of {@code level}; the root if it is null. */
     static String pointer(@Nullable JsonLevel level, boolean next) {
         StringBuilder pointer = new StringBuilder();
         for (JsonLevel at = level; at != null; at = at.parent) {
@@ -81,7 +78,7 @@ public final class JsonLevel {
         return shortened(pointer.toString());
     }
 
-    /** What comes from a request is not to make an answer long. */
+    /** Truncates, so that client input cannot inflate the error response. */
     public static String shortened(String pointer) {
         return pointer.length() <= MAX_POINTER_LENGTH ? pointer : pointer.substring(0, MAX_POINTER_LENGTH) + "...";
     }

@@ -1,14 +1,14 @@
 package io.weir.config.json;
 
 /**
- * The structure of a JSON text.
+ * Structural limits on JSON.
  *
- * @param depth objects and arrays within one another
- * @param members of one object
- * @param items of one array
- * @param string longest text value, characters
- * @param name longest name of a member, characters
- * @param duplicates whether an object may have a name twice
+ * @param depth nesting of objects and arrays
+ * @param members per object
+ * @param items per array
+ * @param string characters per string value
+ * @param name characters per member name
+ * @param duplicates whether duplicate member names are allowed
  */
 public record JsonLimits(int depth, int members, int items, int string, int name, boolean duplicates) {
     public static final JsonLimits DEFAULT = new JsonLimits(64, 1_000, 10_000, 65_536, 256, false);

@@ -7,8 +7,8 @@ import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers of JSON, exact (the library would count the longer ones in doubles). Bounded: arithmetic with {@code 1e999999999}, which is ten characters long, would go on for
- * minutes.
+ * Parses JSON numbers exactly, where the library would use doubles. Bounded, because arithmetic on {@code 1e999999999}
+ * would take minutes.
  */
 public final class JsonNumber {
     static final String EXPECTED = "is a number of more than 100 characters, or beyond e999";

@@ -15,12 +15,12 @@ public final class JsonPointer {
         this.tokens = tokens;
     }
 
-    /** Of a text that is one. */
+    /** Parses a pointer, which must be valid. */
     public static JsonPointer of(String text) {
         return new JsonPointer(tokens(text));
     }
 
-    /** The names and places that a text leads through. */
+    /** The unescaped reference tokens. */
     public static String[] tokens(String text) {
         String[] tokens = text.isEmpty() ? new String[0] : text.substring(1).split("/", -1);
         for (int i = 0; i < tokens.length; i++) {
@@ -29,27 +29,26 @@ public final class JsonPointer {
         return tokens;
     }
 
-    /** A name as it stands between slashes (§3). */
+    /** Escapes a reference token (§3). */
     public static String escaped(String token) {
         return token.replace("~", "~0").replace("/", "~1");
     }
 
-    /** It is the whole. */
     public boolean isRoot() {
         return tokens.length == 0;
     }
 
-    /** The name, or the place in an array, of what it points to. */
+    /** The last token: a member name or an array index. */
     public String last() {
         return tokens[tokens.length - 1];
     }
 
-    /** Null when there is no such thing. */
+    /** Null if the target does not exist. */
     public @Nullable JsonNode find(JsonNode root) {
         return find(root, tokens.length);
     }
 
-    /** What holds the thing that it points to; null when that is not there. */
+    /** The target's parent, or null if it does not exist. */
     public @Nullable JsonNode holder(JsonNode root) {
         return find(root, tokens.length - 1);
     }
@@ -70,7 +69,7 @@ public final class JsonPointer {
         return index < 0 ? null : of.get(index);
     }
 
-    /** Below {@code end}, or -1: digits without leading zeros (RFC 6901 §4). */
+    /** Parses an array index without leading zeros (RFC 6901 §4); -1 if invalid or not below {@code end}. */
     public static int index(String token, int end) {
         if (token.isEmpty() || token.length() > MAX_INDEX_LENGTH || token.length() > 1 && token.charAt(0) == '0') {
             return -1;

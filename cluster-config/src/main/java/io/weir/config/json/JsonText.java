@@ -18,16 +18,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one JSON text (RFC 8259) within limits, in one pass; a tree is made only where somebody needs it. Strict, so that
- * nobody behind the gateway reads something else: UTF-8 alone and to the letter, no byte order mark, nothing after the
- * value, no name twice in an object. One use.
+ * Parses JSON (RFC 8259) within limits in one pass, building a tree only on request. Strict, so that backends cannot
+ * read it differently: valid UTF-8 only, no BOM, no trailing data, no duplicate names. Single use.
  */
 public final class JsonText {
     public static final Problem NOT_JSON = Problem.of(400, "malformed-json", "Invalid JSON");
 
     public static final Problem LIMITS = Problem.of(400, "json-limits", "The JSON body exceeds the limits");
 
-    /** Jackson's table of names is shared, and whoever sends names could fill it. */
+    /** Jackson's name table is shared, and clients could flood it. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -51,10 +50,10 @@ public final class JsonText {
         this.wanted = wanted;
     }
 
-    /** Exactly one is there, if a tree was asked for; without one, {@code refused} is null for what is good. */
+    /** {@code refused} is null for valid input; {@code tree} is then set if it was requested. */
     public record Result(@Nullable JsonNode tree, @Nullable Problem refused) {}
 
-    /** @param tree whether to make one */
+    /** @param tree whether to build a tree */
     public static Result read(byte[] text, JsonLimits limits, boolean tree) {
         if (!isPlainUtf8(text)) {
             return new Result(null, NOT_JSON.withDetail("The body is not UTF-8 without a byte order mark"));
@@ -70,7 +69,7 @@ public final class JsonText {
         return new Result(reading.refused == null ? reading.root : null, reading.refused);
     }
 
-    /** Other encodings and marks, which the parser would guess from, have a NUL or no UTF-8 among their first bytes. */
+    /** Prevents encoding detection: other encodings and BOMs show in the first bytes. */
     private static boolean isPlainUtf8(byte[] text) {
         for (int i = 0; i < Math.min(4, text.length); i++) {
             if (text[i] == 0) {
@@ -81,7 +80,7 @@ public final class JsonText {
         return !marked && Utf8.isValid(text);
     }
 
-    /** The parser's message quotes the text. */
+    /** Omits the parser's message, which quotes the input. */
     private static Problem malformed(@Nullable JsonLocation at) {
         return at == null ? NOT_JSON : NOT_JSON.withDetail("Line " + at.getLineNr() + ", column " + at.getColumnNr());
     }

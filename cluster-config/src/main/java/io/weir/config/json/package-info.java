@@ -1,4 +1,4 @@
-/** What all readers and writers of JSON trees share. */
+/** Shared utilities for JSON trees. */
 @NullMarked
 package io.weir.config.json;
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Who may use a route, and how. What is not known of a request makes no condition true, not even by {@link Not}. */
+/** An authorization rule. An unknown request attribute never makes a condition true, even under {@link Not}. */
 public sealed interface AccessRule {
     record AllOf(List<AccessRule> items) implements AccessRule {
         public AllOf {
@@ -22,10 +22,10 @@ public sealed interface AccessRule {
 
     record Not(AccessRule item) implements AccessRule {}
 
-    /** Everybody, known or not: what is public on purpose. */
+    /** Any client, authenticated or not. Marks a route as deliberately public. */
     record Anyone() implements AccessRule {}
 
-    /** Somebody who has shown a credential, whoever it is. */
+    /** Any authenticated client. */
     record Authenticated() implements AccessRule {}
 
     /** The consumer is in the group. */
@@ -35,18 +35,18 @@ public sealed interface AccessRule {
     record Scope(String name) implements AccessRule {}
 
     /**
-     * The token's claim, as text, is the value, or is a list that has it.
+     * The token's claim equals the value as a string, or is a list that contains it.
      *
-     * @param name of a claim, or the way to one within others with dots between: {@code realm_access.roles}
+     * @param name a claim name or a dotted path such as {@code realm_access.roles}
      */
     record Claim(String name, String value) implements AccessRule {}
 
     record ConsumerNamed(String name) implements AccessRule {}
 
-    /** What the consumer has subscribed to. */
+    /** The consumer has this subscription plan. */
     record Plan(String name) implements AccessRule {}
 
-    /** One of these methods; whoever may GET may HEAD. */
+    /** One of these methods; GET implies HEAD. */
     record Method(List<String> names) implements AccessRule {
         public Method {
             names = List.copyOf(names);
@@ -54,18 +54,18 @@ public sealed interface AccessRule {
     }
 
     /**
-     * The client's verified certificate; all patterns that are there must hold. In a pattern {@code *} stands for anything.
+     * The verified client certificate matches all given patterns; {@code *} is a wildcard.
      *
-     * @param san one of its alternative names (DNS, address, e-mail or URI)
-     * @param subject its subject as RFC 2253 writes it
-     * @param issuer likewise
+     * @param san any alternative name (DNS, address, e-mail or URI)
+     * @param subject in RFC 2253 format
+     * @param issuer in RFC 2253 format
      */
     record Certificate(Optional<String> san, Optional<String> subject, Optional<String> issuer) implements AccessRule {}
 
     /**
-     * An expression of CEL, checked when the document was read.
+     * A CEL expression, checked when the configuration was read.
      *
-     * @param variables what it speaks of
+     * @param variables the variables it references
      */
     record Cel(String text, Set<String> variables) implements AccessRule {
         public Cel {
@@ -73,7 +73,7 @@ public sealed interface AccessRule {
         }
     }
 
-    /** Whether one of the conditions that it is made of is {@code wanted}. */
+    /** Whether any of its conditions matches {@code wanted}. */
     default boolean has(Predicate<AccessRule> wanted) {
         if (this instanceof AllOf all) {
             return all.items().stream().anyMatch(item -> item.has(wanted));
@@ -85,7 +85,7 @@ public sealed interface AccessRule {
         return wanted.test(this);
     }
 
-    /** Whether something in it can only be said of somebody who has been identified. */
+    /** Whether any condition requires an authenticated client. */
     default boolean asksWhoCalls() {
         return has(condition -> condition instanceof Cel cel
                 ? cel.variables().stream().anyMatch(Variables::isOfConsumer)

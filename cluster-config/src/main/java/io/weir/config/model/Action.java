@@ -2,7 +2,7 @@ package io.weir.config.model;
 
 import java.util.List;
 
-/** What a route does with a request that passed its policies. */
+/** The action of a route for requests that passed its policies. */
 public sealed interface Action {
     /** To one of the upstreams, by weight. */
     record Forward(List<Target> targets) implements Action {
@@ -17,6 +17,6 @@ public sealed interface Action {
     /** @param location absolute, or a path; {@code {path}} and {@code {query}} stand for the request's own */
     record Redirect(int status, String location) implements Action {}
 
-    /** A fixed answer. */
+    /** A fixed response. */
     record Respond(int status, String body, String contentType) implements Action {}
 }

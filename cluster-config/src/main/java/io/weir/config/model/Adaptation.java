@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A version that is made of another: its requests become the other's, whose answers become its own.
+ * Defines an API version by translating to and from another.
  *
- * @param from name of the other version, which may be an adaptation itself
- * @param bodyBytes longer JSON bodies are refused
- * @param request from this version to the other
- * @param response from the other version to this one, for answers with a status below 400
- * @param errors the same for all others
- * @param examples what has to hold for the document to be valid
- * @param exampleFile more of them, in a file that each node has ({@code file:PATH})
+ * @param from the other version, which may itself be adapted
+ * @param bodyBytes larger JSON bodies are rejected
+ * @param request rules from this version to the other
+ * @param response rules from the other version to this one, for statuses below 400
+ * @param errors the same for all other statuses
+ * @param examples must pass for the configuration to be valid
+ * @param exampleFile further examples in a file on each node ({@code file:PATH})
  */
 public record Adaptation(
         String from,
@@ -32,11 +32,11 @@ public record Adaptation(
     }
 
     /**
-     * A body and what it becomes, both texts of JSON.
+     * A JSON body and its expected translation.
      *
-     * @param method of the request, or of the one that is answered
-     * @param path what its path has behind the version
-     * @param status of the answer; 0: it is a request
+     * @param method the request method
+     * @param path the request path after the version prefix
+     * @param status the response status; 0 for a request example
      */
     public record Example(String method, String path, int status, String body, String becomes) {
         public boolean isRequest() {

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One thing that is done to a message on its way from one version to another. JSON values are texts of JSON. */
+/** One step in translating a message between versions. JSON values are held as JSON text. */
 public sealed interface AdaptationRule {
-    /** What a value is to be. */
+    /** The target type of a value. */
     enum Form {
         AS_IS,
         TEXT,
@@ -17,30 +17,30 @@ public sealed interface AdaptationRule {
         BOOLEAN
     }
 
-    /** How a move is called. */
+    /** The keyword of a move in the configuration. */
     enum Word {
         /** Within one object. */
         RENAME,
         MOVE,
-        /** What is moved stays as well. */
+        /** Keeps the source. */
         COPY
     }
 
-    /** What the rule does, without its condition. */
+    /** The rule without its condition. */
     default AdaptationRule action() {
         return this;
     }
 
-    /** The requests that it is for; those of answers as well. */
+    /** The requests that the rule applies to. Response rules also select by request. */
     default When when() {
         return When.ALWAYS;
     }
 
     /**
-     * Requests by what the clients of the version send.
+     * Selects requests as clients of this version send them.
      *
-     * @param methods empty: all
-     * @param path what follows the version, as in {@link Path}; empty: every path
+     * @param methods empty for all
+     * @param path after the version prefix, as in {@link Path}; empty for all
      */
     record When(List<String> methods, Optional<String> path) {
         public static final When ALWAYS = new When(List.of(), Optional.empty());
@@ -50,40 +50,40 @@ public sealed interface AdaptationRule {
         }
     }
 
-    /** A rule for some requests alone. */
+    /** A rule that applies only to some requests. */
     record Conditional(When when, AdaptationRule action) implements AdaptationRule {}
 
-    /** A value goes elsewhere; nothing happens where there is none. What stood there is replaced. */
+    /** Moves a value, overwriting the target. Does nothing if the source is absent. */
     record Move(Word word, ValuePlace from, ValuePlace to, Form as) implements AdaptationRule {}
 
-    /** A value where there is none. */
+    /** Sets a value if absent. */
     record Default(ValuePlace at, String json) implements AdaptationRule {}
 
-    /** A value, whatever was there. */
+    /** Sets a value unconditionally. */
     record SetValue(ValuePlace at, String json) implements AdaptationRule {}
 
     /**
-     * A text of others; nothing happens where one of them is missing.
+     * Builds a string from other values. Does nothing if one is missing.
      *
-     * @param template text with places in braces: <code>{/first} {/last}</code>; a doubled brace is one
+     * @param template text with locations in braces: <code>{/first} {/last}</code>; double a brace to escape it
      */
     record Compute(ValuePlace at, String template) implements AdaptationRule {}
 
-    /** What is there goes. */
+    /** Removes values. */
     record Drop(List<ValuePlace> places) implements AdaptationRule {
         public Drop {
             places = List.copyOf(places);
         }
     }
 
-    /** The same value in another form. */
+    /** Converts a value to another type. */
     record Convert(ValuePlace at, Form to) implements AdaptationRule {}
 
     /**
-     * One value for another.
+     * Maps values through a table.
      *
-     * @param values from the text of a value to what it becomes
-     * @param otherwise what all others become; empty: they stay
+     * @param values replacements by the text of the value
+     * @param otherwise replaces unmapped values; empty leaves them unchanged
      */
     record MapValues(ValuePlace at, Map<String, String> values, Optional<String> otherwise) implements AdaptationRule {
         public MapValues {
@@ -91,13 +91,13 @@ public sealed interface AdaptationRule {
         }
     }
 
-    /** One status for another. */
+    /** Maps response statuses. */
     record Status(Map<Integer, Integer> statuses) implements AdaptationRule {
         public Status {
             statuses = Collections.unmodifiableMap(new TreeMap<>(statuses));
         }
     }
 
-    /** One path under the version for another; both with parameters in braces. */
+    /** Rewrites the path after the version prefix. Both templates have parameters in braces. */
     record Path(String from, String to) implements AdaptationRule {}
 }

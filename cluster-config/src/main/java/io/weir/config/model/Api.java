@@ -37,9 +37,9 @@ public record Api(
     }
 
     /**
-     * @param to of an adaptation: that of the version at the end of its chain
-     * @param isDefault taken when a request names no version
-     * @param adapt how it is made of another version; empty: it is one of its own
+     * @param to for an adapted version, the targets of the last version in its chain
+     * @param isDefault used when a request names no version
+     * @param adapt empty if backends serve this version directly
      */
     public record Version(
             String name,
@@ -56,7 +56,7 @@ public record Api(
             policies = List.copyOf(policies);
         }
 
-        /** The same with other targets. */
+        /** A copy with other targets. */
         public Version to(Action.Forward targets) {
             return new Version(
                     name, targets, isDefault, deprecated, sunset, policies, rewrite, request, response, adapt);
@@ -64,9 +64,9 @@ public record Api(
     }
 
     /**
-     * The versions from {@code version}, each an adaptation of the next one, to one of its own, which is the last.
+     * The adaptation chain from {@code version} to the version that backends serve.
      *
-     * @param version one of {@link #versions}; no cycle begins there
+     * @param version one of {@link #versions}; must not lead into a cycle
      */
     public List<Version> chain(Version version) {
         List<Version> chain = new ArrayList<>();
@@ -78,7 +78,6 @@ public record Api(
         return chain;
     }
 
-    /** By its name. */
     public Optional<Version> version(String byName) {
         return versions.stream().filter(one -> one.name().equals(byName)).findFirst();
     }

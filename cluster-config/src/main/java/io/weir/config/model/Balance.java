@@ -16,7 +16,7 @@ import java.util.Optional;
 public record Balance(Kind kind, Optional<RequestKey> key) {
     public static final Balance ROUND_ROBIN = new Balance(Kind.ROUND_ROBIN, Optional.empty());
 
-    /** The strategies: each has its word in the configuration and its class. */
+    /** The strategies, each with its configuration keyword and implementation. */
     public enum Kind {
         ROUND_ROBIN("round-robin", SmoothRoundRobin::new),
         WEIGHTED_RANDOM("weighted-random", (endpoints, seed) -> new WeightedRandom()),
@@ -37,7 +37,7 @@ public record Balance(Kind kind, Optional<RequestKey> key) {
             return word;
         }
 
-        /** @param seed random, differs from loop to loop, so that they do not all begin with the first endpoint */
+        /** @param seed random per event loop, so that loops do not all start with the first endpoint */
         public Balancer balancer(int endpoints, long seed) {
             return factory.make(endpoints, seed);
         }

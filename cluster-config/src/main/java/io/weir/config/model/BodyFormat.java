@@ -3,10 +3,10 @@ package io.weir.config.model;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How a body spells its tree. Media types stand for one by name or by suffix (RFC 6839). */
+/** The serialization format of a body. Media types map to one by name or suffix (RFC 6839). */
 public enum BodyFormat {
     JSON,
-    /** One JSON text a line: an array whose end need not be awaited. */
+    /** One JSON value per line: an array that can be streamed. */
     NDJSON,
     XML,
     YAML,
@@ -15,7 +15,7 @@ public enum BodyFormat {
     FORM,
     CSV;
 
-    /** Of {@code type/subtype}, in any case; empty: none of these. */
+    /** Looks up {@code type/subtype}, ignoring case; empty if unsupported. */
     public static Optional<BodyFormat> of(String essence) {
         String type = essence.toLowerCase(Locale.ROOT);
         BodyFormat named =
@@ -34,7 +34,7 @@ public enum BodyFormat {
         return Optional.ofNullable(named).or(() -> bySuffix(type.substring(type.lastIndexOf('+') + 1), type));
     }
 
-    /** A picture, an archive and the like: nothing with members that somebody could name. */
+    /** Whether the type is opaque content without addressable members, such as an image or archive. */
     public static boolean isFile(String essence) {
         return switch (essence.substring(0, essence.indexOf('/'))) {
             case "image", "audio", "video", "font", "model" -> true;

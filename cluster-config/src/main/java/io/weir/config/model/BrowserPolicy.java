@@ -6,22 +6,21 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** A policy about what pages of other origins may do with a route, through their visitors' browsers. */
+/** A policy that controls cross-origin access from browsers. */
 public sealed interface BrowserPolicy extends Policy {
-    /** Stands for everything in a list of origins, methods or fields. */
+    /** The wildcard in a list of origins, methods or headers. */
     List<String> ANY = List.of("*");
 
     /**
-     * Who may read the answers (Fetch standard, CORS). Preflights are answered by the gateway.
+     * CORS (Fetch standard). The gateway responds to preflights itself.
      *
-     * @param origins as browsers send them, also {@code null} and {@code https://*.example.com} (one label); or
-     *     {@link #ANY}
-     * @param methods what may be announced; or {@link #ANY}
-     * @param headers request fields that may be announced; or {@link #ANY}
-     * @param exposed fields of answers that pages may read; or {@link #ANY}
-     * @param maxAge how long browsers keep the answer to a preflight
-     * @param credentials whether browsers may send cookies, certificates and passwords along
-     * @param privateNetwork whether pages from public networks may come to a private one
+     * @param origins serialized origins, {@code null}, {@code https://*.example.com} (one label), or {@link #ANY}
+     * @param methods allowed methods, or {@link #ANY}
+     * @param headers allowed request headers, or {@link #ANY}
+     * @param exposed response headers that pages may read, or {@link #ANY}
+     * @param maxAge how long browsers cache a preflight response
+     * @param credentials whether browsers may send cookies, certificates and passwords
+     * @param privateNetwork whether public pages may access a private network
      */
     record Cors(
             String name,
@@ -33,7 +32,7 @@ public sealed interface BrowserPolicy extends Policy {
             boolean credentials,
             boolean privateNetwork)
             implements BrowserPolicy {
-        /** What needs no preflight (Fetch: CORS-safelisted methods). */
+        /** The CORS-safelisted methods, which need no preflight (Fetch standard). */
         public static final List<String> METHODS = List.of("GET", "HEAD", "POST");
 
         public static final Duration MAX_AGE = Duration.ofMinutes(10);
@@ -47,10 +46,10 @@ public sealed interface BrowserPolicy extends Policy {
     }
 
     /**
-     * Whose pages may send what changes something (unsafe methods): those of the own origin and of these.
+     * Allows unsafe methods only from the same origin and the listed ones.
      *
-     * @param origins as browsers send them, also {@code https://*.example.com} (one label)
-     * @param require refuses a request about which no browser says where it comes from
+     * @param origins serialized origins or {@code https://*.example.com} (one label)
+     * @param require rejects requests without origin information
      */
     record Csrf(String name, List<String> origins, boolean require) implements BrowserPolicy {
         public Csrf {
@@ -59,13 +58,13 @@ public sealed interface BrowserPolicy extends Policy {
     }
 
     /**
-     * Fields of answers that make browsers careful.
+     * Adds security headers to responses.
      *
-     * @param values those that are said; {@code frame-ancestors} of {@code frames} come to the content security policy
-     * @param frames which pages may show the answer in a frame: {@code off} (nothing is said), {@code deny}, or {@code
-     *     same-origin} and origins
-     * @param override replaces what the backend says; otherwise only says what it does not
-     * @param remove fields that are taken out of the backend's answers
+     * @param values the headers to send; {@code frames} adds {@code frame-ancestors} to the content security policy
+     * @param frames pages that may frame the response: {@code off} (no header), {@code deny}, or {@code same-origin}
+     *     and origins
+     * @param override replaces the backend's headers; otherwise only missing ones are added
+     * @param remove headers to strip from backend responses
      */
     record SecurityHeaders(
             String name, Map<SecurityField, String> values, List<String> frames, boolean override, List<String> remove)

@@ -5,15 +5,15 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Bodies change their content coding on the way. */
+/** A policy that changes the content coding of bodies. */
 public sealed interface CodingPolicy extends Policy {
     /**
-     * Answers are compressed for clients that can have it.
+     * Compresses responses for clients that accept it.
      *
-     * @param codings in the order that the gateway prefers
-     * @param types media types in lower case: {@code type/subtype}, {@code type/*}, or {@code type/*+suffix}
-     * @param leastBytes shorter answers, if they tell their length, are left alone
-     * @param levels of each of {@code codings}, from 1 to {@link ContentCoding#mostLevel}
+     * @param codings in order of preference
+     * @param types lower-case media types: {@code type/subtype}, {@code type/*} or {@code type/*+suffix}
+     * @param leastBytes responses with a smaller declared length are not compressed
+     * @param levels per coding, from 1 to {@link ContentCoding#mostLevel}
      */
     record Compress(
             String name,
@@ -26,7 +26,7 @@ public sealed interface CodingPolicy extends Policy {
                 List.of(ContentCoding.BROTLI, ContentCoding.ZSTD, ContentCoding.GZIP);
         public static final long MIN_BYTES = 1024;
 
-        /** What is text by its nature. */
+        /** Textual media types. */
         public static final List<String> TYPES = List.of(
                 "text/html",
                 "text/css",
@@ -60,11 +60,11 @@ public sealed interface CodingPolicy extends Policy {
     }
 
     /**
-     * Compressed bodies of requests are decoded: backends and other policies see them plain.
+     * Decompresses request bodies for backends and other policies.
      *
-     * @param codings that clients may use
-     * @param mostBytes of the plain body
-     * @param mostRatio of the plain body to what was sent, once it has a few kilobytes
+     * @param codings the accepted codings
+     * @param mostBytes limit on the decompressed size
+     * @param mostRatio limit on the compression ratio, enforced after a few kilobytes
      */
     record Decompress(String name, List<ContentCoding> codings, int mostBytes, int mostRatio) implements CodingPolicy {
         public static final List<ContentCoding> CODINGS = List.of(ContentCoding.values());

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Somebody who calls, known by credentials.
+ * An API client, identified by its credentials.
  *
- * @param plan what the consumer has subscribed to, a word that backends are told
- * @param certificates what its client certificates are known by: names, distinguished names, fingerprints
- * @param signatureKeys what its signed requests are verified with
+ * @param plan the subscription plan, passed to backends
+ * @param certificates names, distinguished names or fingerprints of its client certificates
+ * @param signatureKeys keys that verify its signed requests
  */
 public record Consumer(
         String name,
@@ -35,10 +35,10 @@ public record Consumer(
 
     /**
      * @param sha256 lower-case hex of the key's SHA-256; the key itself is never stored
-     * @param name what people call it
-     * @param notBefore it is good from then on
-     * @param expires it is good until then
-     * @param scopes what it allows, as far as rules ask for scopes
+     * @param name a display name
+     * @param notBefore start of validity
+     * @param expires end of validity
+     * @param scopes the scopes granted, for authorization rules
      */
     public record ApiKey(
             String sha256,
@@ -50,13 +50,13 @@ public record Consumer(
             scopes = List.copyOf(scopes);
         }
 
-        /** A key that is good for ever. */
+        /** A key that never expires. */
         public static ApiKey of(String sha256) {
             return new ApiKey(sha256, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
         }
     }
 
-    /** What an issuer's tokens call the consumer, in the claim that the policy takes for it. */
+    /** The consumer's identifier in an issuer's tokens, in the claim that the policy selects. */
     public record TokenSubject(String issuer, String subject) {}
 
     /**

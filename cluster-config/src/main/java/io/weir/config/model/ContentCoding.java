@@ -2,12 +2,12 @@ package io.weir.config.model;
 
 import java.util.Optional;
 
-/** What compresses bodies (RFC 9110 §8.4.1, RFC 7932, RFC 9659). */
+/** Compression codings (RFC 9110 §8.4.1, RFC 7932, RFC 9659). */
 public enum ContentCoding {
     BROTLI("br", 4, 8),
     ZSTD("zstd", 3, 9),
     GZIP("gzip", 5, 9),
-    /** Only what comes is decoded: half of the world takes it for zlib's format, the other half for none. */
+    /** Decoding only, because implementations disagree on whether it has a zlib wrapper. */
     DEFLATE("deflate", 0, 0);
 
     private final String token;
@@ -20,22 +20,22 @@ public enum ContentCoding {
         this.most = most;
     }
 
-    /** As {@code Content-Encoding} has it. */
+    /** The {@code Content-Encoding} token. */
     public String token() {
         return token;
     }
 
-    /** From 1 to {@link #mostLevel}, where nothing else is said: what costs little for what it saves. */
+    /** The default level, from 1 to {@link #mostLevel}: a good ratio at low cost. */
     public int usualLevel() {
         return level;
     }
 
-    /** More would take too long while others wait; 0: nothing is compressed with it. */
+    /** Higher levels would delay other requests too long. 0 if the coding is decode-only. */
     public int mostLevel() {
         return most;
     }
 
-    /** In lower case; {@code x-gzip} is the same as {@code gzip}. */
+    /** Looks up a lower-case token; {@code x-gzip} is an alias of {@code gzip}. */
     public static Optional<ContentCoding> of(String lower) {
         for (ContentCoding coding : values()) {
             if (coding.token.equals(lower)) {

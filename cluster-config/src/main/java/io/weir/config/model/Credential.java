@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A kind of credential that a policy accepts, and where a request has it. */
+/** A kind of credential that a policy accepts, and its location in the request. */
 public sealed interface Credential {
-    /** The place of a request where an API key may be. */
+    /** The location of an API key in a request. */
     enum Place {
         HEADER,
         QUERY,
@@ -16,35 +16,35 @@ public sealed interface Credential {
     }
 
     /**
-     * A secret that is sent as it is; consumers have its hash.
+     * A secret sent verbatim; the configuration holds its hash.
      *
-     * @param name of the field, the parameter or the cookie
-     * @param scheme what stands before the key in a field, e.g. {@code Token}; empty: nothing does
+     * @param name the header, parameter or cookie
+     * @param scheme an optional prefix in the header, e.g. {@code Token}
      */
     record ApiKey(Place place, String name, Optional<String> scheme) implements Credential {}
 
     /**
-     * A user name and a password (RFC 7617).
+     * A user name and password (RFC 7617).
      *
-     * @param realm what people are told that the password is for
-     * @param users {@code file:PATH} of further people, a line {@code NAME:HASH} each; empty: consumers alone
+     * @param realm sent in the challenge
+     * @param users {@code file:PATH} of additional users, one {@code NAME:HASH} per line; empty for consumers only
      */
     record Basic(String realm, Optional<String> users) implements Credential {
-        /** Where the document names none. */
+        /** The default realm. */
         public static final String REALM = "weir";
     }
 
     /**
      * A signed token (RFC 7519).
      *
-     * @param issuer exactly its {@code iss}
-     * @param audience one of them must be in its {@code aud}; empty: not looked at
-     * @param algorithms that may have signed it; empty: those that suit the issuer's keys
-     * @param leeway how far clocks may differ
-     * @param requiredClaims what claims must be, or contain
+     * @param issuer must equal {@code iss}
+     * @param audience one must be in {@code aud}; empty skips the check
+     * @param algorithms empty allows all that suit the issuer's keys
+     * @param leeway allowed clock skew
+     * @param requiredClaims values that claims must equal or contain
      * @param maxAge since {@code iat}
-     * @param type what the header's {@code typ} must be, e.g. {@code at+jwt} (RFC 9068)
-     * @param from where the token is; empty: {@code Authorization: Bearer}
+     * @param type the required {@code typ}, e.g. {@code at+jwt} (RFC 9068)
+     * @param from the token's location; empty for {@code Authorization: Bearer}
      */
     record Jwt(
             String issuer,
@@ -66,11 +66,11 @@ public sealed interface Credential {
     }
 
     /**
-     * A token that whoever issued it is asked about (RFC 7662).
+     * A token validated by introspection (RFC 7662).
      *
-     * @param issuer what answers must say, and what {@code consumers[].jwt} calls it; empty: not looked at
-     * @param cache how long an answer is believed, at most until the token ends; zero: every request asks
-     * @param trust certificates that are believed at the endpoint, as PEM; empty: those that the system believes
+     * @param issuer required in responses and matched against {@code consumers[].jwt}; empty skips the check
+     * @param cache how long a result is cached, at most until the token expires; zero disables caching
+     * @param trust CAs for the endpoint, as PEM; empty uses the system trust store
      */
     record Introspection(
             URI endpoint,
@@ -92,12 +92,12 @@ public sealed interface Credential {
     }
 
     /**
-     * Another server decides, and may answer in the gateway's place.
+     * Delegates the decision to an external server, whose response may go to the client.
      *
-     * @param requestFields what of the request it is told besides method, address and client
-     * @param responseFields what of its answer backends are told
-     * @param consumerField the field of its answer that names the consumer
-     * @param admitsWhenDown whether requests are let in when it does not answer
+     * @param requestFields headers sent to it besides method, address and client
+     * @param responseFields its response headers to pass to backends
+     * @param consumerField its response header that names the consumer
+     * @param admitsWhenDown whether to fail open when it does not respond
      */
     record ForwardAuth(
             URI url,
@@ -115,17 +115,17 @@ public sealed interface Credential {
     }
 
     /**
-     * A login of people with browsers (OpenID Connect Core, code flow with PKCE); a cookie has their session.
+     * Browser login (OpenID Connect Core, code flow with PKCE) with a session cookie.
      *
-     * @param keys where the issuer says about itself what it is, or only its keys
-     * @param parameters what else the issuer is told when a browser is sent there
-     * @param login the path that begins a login
-     * @param callback the path where the issuer sends browsers back
+     * @param keys the issuer's discovery document or key set
+     * @param parameters extra parameters of the authorization request
+     * @param login the path that starts a login
+     * @param callback the path that the issuer redirects back to
      * @param logout the path that ends a session
-     * @param backChannelLogout the path where the issuer says that sessions have ended
-     * @param baseUrl how browsers reach the gateway; empty: as each request says itself
-     * @param claims what of the ID token is kept besides what the mapping needs
-     * @param groups which groups are kept, with {@code *} for any text; empty: all
+     * @param backChannelLogout the path for the issuer's logout notifications
+     * @param baseUrl the gateway's external URL; empty derives it from each request
+     * @param claims ID token claims to keep besides the mapped ones
+     * @param groups the groups to keep, with {@code *} as a wildcard; empty keeps all
      */
     record Oidc(
             String issuer,
@@ -153,10 +153,10 @@ public sealed interface Credential {
     }
 
     /**
-     * @param cookie its name
-     * @param lifetime how long a login is good for
-     * @param idle it ends when so much time goes by without a request
-     * @param refresh how old what the issuer says of somebody may be; empty: as old as the login
+     * @param cookie the cookie name
+     * @param lifetime the maximum session age
+     * @param idle the idle timeout
+     * @param refresh the maximum age of the claims; empty never refreshes them
      */
     record Session(String cookie, Duration lifetime, Duration idle, Optional<Duration> refresh) {
         public static final Session DEFAULT =
@@ -167,13 +167,13 @@ public sealed interface Credential {
     record TokenPlace(Place place, String name) {}
 
     /**
-     * The certificate of the client's TLS connection, verified by the listener.
+     * The TLS client certificate, verified by the listener.
      *
-     * @param by what of it is looked for among the consumers' {@code certificates}
+     * @param by the attribute matched against the consumers' {@code certificates}
      */
     record Mtls(By by) implements Credential {}
 
-    /** What a client's certificate is known by. */
+    /** The attribute that identifies a client certificate. */
     enum By {
         SAN_DNS,
         SAN_URI,
@@ -187,16 +187,16 @@ public sealed interface Credential {
     }
 
     /**
-     * A signature over parts of the request (RFC 9421), made with a key of a consumer.
+     * An HTTP message signature (RFC 9421) made with a consumer's key.
      *
-     * @param components what must be signed; {@code content-digest} only of requests with a body
-     * @param algorithms that may have signed it
+     * @param components must be signed; {@code content-digest} only for requests with a body
+     * @param algorithms the allowed algorithms
      * @param maxAge since {@code created}
-     * @param leeway how far clocks may differ
-     * @param tag what the signature's {@code tag} must be
-     * @param label which signature of several it is; empty: any
-     * @param needsNonce whether it must have a {@code nonce}
-     * @param replay what may come twice
+     * @param leeway allowed clock skew
+     * @param tag the required {@code tag}
+     * @param label selects one of several signatures; empty for any
+     * @param needsNonce whether a {@code nonce} is required
+     * @param replay the replay protection
      * @param mostBodyBytes the largest body whose digest is checked
      */
     record Signature(
@@ -228,21 +228,21 @@ public sealed interface Credential {
         }
     }
 
-    /** Which requests with a good signature are let through once only. */
+    /** Selects the signed requests that are accepted only once. */
     enum Replay {
         /** None of them. */
         ALLOW,
         /** Those whose signature has a nonce. */
         NONCE,
-        /** All: without a nonce the signature itself may not come again. */
+        /** All. Without a nonce, the signature itself must be unique. */
         REFUSE
     }
 
     /**
-     * Fields signed with a shared secret, the way of draft-cavage-http-signatures and of Kong:
-     * {@code Authorization: hmac username="…", algorithm="…", headers="…", signature="…"}.
+     * Headers signed with a shared secret, as in draft-cavage-http-signatures and Kong: {@code Authorization: hmac
+     * username="…", algorithm="…", headers="…", signature="…"}.
      *
-     * @param headers what must be signed besides the date; {@code digest} only of requests with a body
+     * @param headers must be signed besides the date; {@code digest} only for requests with a body
      * @param clockSkew how far the signed date may be from now
      * @param replay {@link Replay#ALLOW} or {@link Replay#REFUSE}
      * @param mostBodyBytes the largest body whose digest is checked
@@ -266,10 +266,9 @@ public sealed interface Credential {
     }
 
     /**
-     * Whoever has no credential is let in: an explicit choice, and always the last one. Somebody whose credential is wrong
-     * is not.
+     * Admits requests without a credential, but not those with an invalid one. Must be listed explicitly, and last.
      *
-     * @param consumer who that is taken for; empty: nobody
+     * @param consumer the consumer to attribute them to, if any
      */
     record Anonymous(Optional<String> consumer) implements Credential {}
 }

@@ -1,10 +1,10 @@
 package io.weir.config.model;
 
 /**
- * What goes for everything that does not say otherwise.
+ * Configuration-wide defaults.
  *
- * @param deniesWithoutRule a route without an authorize policy lets nobody pass
- * @param paths how backends handle paths, unless their upstream says otherwise
+ * @param deniesWithoutRule routes without an authorize policy deny all requests
+ * @param paths how backends handle paths, unless their upstream overrides it
  */
 public record Defaults(boolean deniesWithoutRule, PathHandling paths) {
     public static final Defaults NONE = new Defaults(false, PathHandling.NONE);

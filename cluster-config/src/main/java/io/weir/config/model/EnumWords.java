@@ -2,7 +2,7 @@ package io.weir.config.model;
 
 import java.util.Locale;
 
-/** The words for enum constants in configuration, logs, metrics and the admin API. */
+/** The names of enum constants in configuration, logs, metrics and the admin API. */
 public final class EnumWords {
     private EnumWords() {}
 

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Removed first, then set (replacing), then added. */
+/** Header edits, applied in the order remove, set, add. */
 public record FieldEdits(Map<String, String> set, Map<String, String> add, List<String> remove) {
     public static final FieldEdits NONE = new FieldEdits(Map.of(), Map.of(), List.of());
 

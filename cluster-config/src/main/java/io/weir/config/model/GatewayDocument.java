@@ -2,7 +2,7 @@ package io.weir.config.model;
 
 import java.util.List;
 
-/** The whole gateway document: declarative, names unique within their list, references by name. */
+/** The whole gateway configuration. Resources refer to each other by name; names are unique per list. */
 public record GatewayDocument(
         List<Listener> listeners,
         List<Upstream> upstreams,

@@ -6,22 +6,22 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A field's value made of text and of what is known about who the request is from: {@code "user {claim.email}"}. */
+/** A header value with placeholders for the caller's identity: {@code "user {claim.email}"}. */
 public record IdentityTemplate(List<Part> parts) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
     private static final Pattern CLAIM = Pattern.compile("claim\\.([\\x21-\\x7e&&[^{}\"]]{1,200})");
 
-    /** One stretch of a template. */
+    /** A literal or a placeholder. */
     public sealed interface Part {
         record Text(String text) implements Part {}
 
         record Known(Source source) implements Part {}
 
-        /** What a token says under {@code name}. */
+        /** A token claim. */
         record Claim(String name) implements Part {}
     }
 
-    /** What is known of everybody who is identified. */
+    /** Attributes that every identity has. */
     public enum Source {
         NAME("consumer.name"),
         GROUPS("consumer.groups"),
@@ -39,7 +39,7 @@ public record IdentityTemplate(List<Part> parts) {
         parts = List.copyOf(parts);
     }
 
-    /** Empty when a placeholder is not known, or a brace is left over. */
+    /** Empty if a placeholder is unknown or a brace is unmatched. */
     public static Optional<IdentityTemplate> parse(String text) {
         List<Part> parts = new ArrayList<>();
         Matcher found = PLACEHOLDER.matcher(text);
@@ -76,7 +76,7 @@ public record IdentityTemplate(List<Part> parts) {
         return claim.matches() ? Optional.of(new Part.Claim(claim.group(1))) : Optional.empty();
     }
 
-    /** As the document spells it. */
+    /** In configuration syntax. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

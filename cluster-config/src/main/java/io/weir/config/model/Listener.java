@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * A data-plane socket.
  *
- * @param trusted networks (CIDR) whose {@code Forwarded}/{@code X-Forwarded-*} fields are believed
- * @param tls empty: plain text
- * @param tcp empty: the listener speaks HTTP
- * @param proxyProtocol each connection begins with a PROXY header, which only {@code trusted} peers may send
- * @param protocols spoken in plain text; over TLS those of {@code tls}
+ * @param trusted networks (CIDR) whose {@code Forwarded} and {@code X-Forwarded-*} headers are trusted
+ * @param tls empty for plaintext
+ * @param tcp empty for an HTTP listener
+ * @param proxyProtocol each connection starts with a PROXY header, which only {@code trusted} peers may send
+ * @param protocols for plaintext; {@code tls} has its own list
  */
 public record Listener(
         String name,
@@ -22,10 +22,10 @@ public record Listener(
         Optional<ListenerTcp> tcp,
         boolean proxyProtocol,
         List<String> protocols) {
-    /** What can be spoken in plain text; {@code h2c} by prior knowledge (RFC 9113 §3.3). */
+    /** Supported plaintext protocols; {@code h2c} uses prior knowledge (RFC 9113 §3.3). */
     public static final List<String> PROTOCOLS = List.of("http/1.1", "h2c");
 
-    /** What is spoken in plain text unless it is said. */
+    /** The default plaintext protocols. */
     public static final List<String> USUAL_PROTOCOLS = List.of("http/1.1");
 
     public Listener {

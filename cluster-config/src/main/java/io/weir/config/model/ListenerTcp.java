@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A listener that passes bytes on as they are, whatever they mean.
+ * A TCP proxy listener.
  *
- * @param byName upstreams by the name that a client asks for in its TLS (SNI): exact, or {@code *.example.com}; in lower
- *     case. Empty: names are not looked at
- * @param to the upstream of all others; empty: they are refused
+ * @param byName upstreams by lower-case SNI name, exact or {@code *.example.com}; empty disables SNI routing
+ * @param to the default upstream; empty rejects unmatched connections
  */
 public record ListenerTcp(Map<String, String> byName, Optional<String> to) {
     public ListenerTcp {

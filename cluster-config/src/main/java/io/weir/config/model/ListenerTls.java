@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * TLS on a listener.
  *
- * @param certificates names; at least one. A client is shown the one that covers the name it asks for
- * @param standard shown to clients that ask for no name, or for one that none covers; the first unless it is said
- * @param strictSni such clients are refused instead
- * @param protocols offered by ALPN, the best first
- * @param client whether clients show certificates
+ * @param certificates at least one name; selected by SNI
+ * @param standard served when SNI is absent or unmatched; defaults to the first
+ * @param strictSni rejects such clients instead
+ * @param protocols offered by ALPN, in order of preference
+ * @param client client certificate authentication
  */
 public record ListenerTls(
         List<String> certificates,
@@ -19,7 +19,7 @@ public record ListenerTls(
         TlsProfile profile,
         List<String> protocols,
         Optional<Client> client) {
-    /** All protocols, as they are offered unless it is said. */
+    /** All supported protocols, in their default order. */
     public static final List<String> PROTOCOLS = List.of("h2", "http/1.1");
 
     public ListenerTls {
@@ -27,18 +27,18 @@ public record ListenerTls(
         protocols = List.copyOf(protocols);
     }
 
-    /** Whether a client must show a certificate. */
+    /** Whether a client certificate is required. */
     public enum Mode {
         OPTIONAL,
         REQUIRED
     }
 
     /**
-     * Certificates of clients.
+     * Client certificate verification.
      *
-     * @param trust PEM: the authorities whose certificates are accepted
-     * @param crl PEM: lists of what these authorities have revoked
-     * @param forward the backend is told the certificate (RFC 9440)
+     * @param trust the accepted CAs, as PEM
+     * @param crl their revocation lists, as PEM
+     * @param forward passes the certificate to the backend (RFC 9440)
      */
     public record Client(SecretRef trust, Mode mode, Optional<SecretRef> crl, boolean forward) {}
 }

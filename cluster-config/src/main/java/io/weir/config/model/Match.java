@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A route's conditions; all must hold, an empty list holds always.
+ * A route's conditions, all of which must match. An empty list matches everything.
  *
  * @param hosts exact ({@code api.example.com}) or wildcard ({@code *.example.com}, one or more labels)
- * @param path {@code /exact}, {@code /prefix/**} (any rest, also none), {@code /orders/{id}} (one segment each)
- * @param listeners names of listeners
+ * @param path {@code /exact}, {@code /prefix/**} (any suffix, even empty) or {@code /orders/{id}} (one segment each)
+ * @param listeners listener names
  */
 public record Match(
         List<String> hosts,
@@ -25,6 +25,6 @@ public record Match(
         listeners = List.copyOf(listeners);
     }
 
-    /** @param value empty: the field only has to be there */
+    /** @param value empty checks only for presence */
     public record FieldMatch(String name, Optional<String> value) {}
 }

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A password's hash in one of the usual texts, with its cost bounded: what takes longer to check than these bounds allow is
- * no hash, so that a document cannot make each sign-in take minutes. As text it shows its kind only.
+ * A password hash in a standard text format. Excessive cost parameters are rejected, so that a configuration cannot
+ * make each login take minutes. The string form shows only the algorithm.
  */
 public sealed interface PasswordHash {
     /** {@code $2b$COST$SALTHASH} (also {@code 2a}, {@code 2y}), cost 4 to 15. Only the first 72 bytes count. */
@@ -34,7 +34,7 @@ public sealed interface PasswordHash {
         }
     }
 
-    /** The text if it is a hash. */
+    /** Returns the text if it is a valid hash. */
     static Optional<String> accept(String text) {
         return parse(text).map(hash -> text);
     }

@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Which paths backends take for different ones. It decides whether a route's policies also hold for other spellings of its
- * path.
+ * Describes which path variants backends distinguish. Determines whether a route's policies also apply to other
+ * spellings of its path.
  *
- * @param distinct whether backends tell paths apart that differ in this; an aspect that is missing is not configured here
+ * @param distinct whether backends distinguish each aspect; a missing aspect is not configured here
  */
 public record PathHandling(Map<Aspect, Boolean> distinct) {
     public static final PathHandling NONE = new PathHandling(Map.of());
 
-    /** What two paths may differ in and still lead to one resource. */
+    /** A difference between paths that a backend may ignore. */
     public enum Aspect {
         /** {@code /Admin} and {@code /admin}. */
         CASE,
@@ -29,7 +29,7 @@ public record PathHandling(Map<Aspect, Boolean> distinct) {
         distinct = Collections.unmodifiableMap(new TreeMap<>(distinct));
     }
 
-    /** Whether such paths may lead to one resource; assumed where neither this nor {@code defaults} is configured. */
+    /** Whether backends may ignore the aspect; true if neither this nor {@code defaults} configures it. */
     public boolean mayIgnore(Aspect aspect, PathHandling defaults) {
         Boolean own = distinct.getOrDefault(aspect, defaults.distinct.get(aspect));
         return own == null || !own;

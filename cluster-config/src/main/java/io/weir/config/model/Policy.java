@@ -21,11 +21,11 @@ public interface Policy {
     }
 
     /**
-     * A token bucket for each key, exact over the cluster ({@code docs/limits.md}).
+     * A token bucket per key, exact across the cluster ({@code docs/limits.md}).
      *
      * @param ratePerSecond tokens per second, above 0
      * @param burst capacity in tokens, at least 1
-     * @param plans for consumers with that plan instead
+     * @param plans overrides by consumer plan
      */
     record RateLimit(
             String name,
@@ -39,12 +39,12 @@ public interface Policy {
             plans = Collections.unmodifiableMap(new LinkedHashMap<>(plans));
         }
 
-        /** The same for everybody. */
+        /** Without per-plan limits. */
         public RateLimit(String name, RequestKey key, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost) {
             this(name, key, ratePerSecond, burst, whenOwnerLost, Map.of());
         }
 
-        /** The limit of those with one of {@link #plans}: {@code name/plan}, a name that no policy of a document has. */
+        /** The limit for one of {@link #plans}. It is named {@code name/plan}, which cannot clash with a configured policy. */
         public RateLimit ofPlan(String plan) {
             Quota quota = plans.get(plan);
             if (quota == null) {
@@ -57,7 +57,7 @@ public interface Policy {
     /** @see RateLimit */
     record Quota(double ratePerSecond, long burst) {}
 
-    /** What is done about a key while its owner is missing. */
+    /** The behaviour for a key while its owner node is unavailable. */
     enum WhenOwnerLost {
         SHARE,
         DENY,
@@ -65,11 +65,11 @@ public interface Policy {
     }
 
     /**
-     * Finds out who a request is from; without the credentials that are asked for 401.
+     * Authenticates the caller; returns 401 without the required credentials.
      *
-     * @param forwardCredentials backends receive the credentials, too
-     * @param forward further fields that tell backends who calls, by name
-     * @param guessing empty: guessing is not slowed
+     * @param forwardCredentials passes the credentials on to backends
+     * @param forward additional identity headers for backends, by name
+     * @param guessing empty disables throttling of failed logins
      */
     record Authenticate(
             String name,
@@ -88,9 +88,9 @@ public interface Policy {
         }
     }
 
-    /** Only whom and what the rule allows; others get 403. */
+    /** Returns 403 unless the rule allows the request. */
     record Authorize(String name, AccessRule rule) implements Policy {}
 
-    /** Edits the fields of request and answer. */
+    /** Edits request and response headers. */
     record Headers(String name, FieldEdits request, FieldEdits response) implements Policy {}
 }

@@ -2,14 +2,13 @@ package io.weir.config.model;
 
 import java.util.List;
 
-/** A policy that keeps requests away, or bounds what they may be, whoever they are from. */
+/** A policy that blocks or limits requests regardless of the caller's identity. */
 public sealed interface Protection extends Policy {
     /**
-     * By the client's address: what is in a network of {@code deny} is refused; where {@code allow} is not empty, so is
-     * what is in none of its networks.
+     * Rejects client addresses in {@code deny} and, unless {@code allow} is empty, those outside it.
      *
-     * @param allow networks (CIDR), or {@code file:PATH} of a list with one a line
-     * @param deny the same
+     * @param allow networks (CIDR), or {@code file:PATH} with one per line
+     * @param deny in the same format
      */
     record Address(String name, List<String> allow, List<String> deny) implements Protection {
         public Address {
@@ -19,13 +18,13 @@ public sealed interface Protection extends Policy {
     }
 
     /**
-     * What a request may be, besides what the listener says.
+     * Request limits in addition to the listener's.
      *
-     * @param bodyBytes of the body; 0: no limit
-     * @param uriBytes of path and query as they are forwarded without a rewrite; 0: no limit
-     * @param contentTypes of bodies: {@code application/json}, {@code text/*}, {@code application/*+json}, in lower case;
-     *     empty: any
-     * @param requireContentType refuses a body of which no type is said
+     * @param bodyBytes 0 for no limit
+     * @param uriBytes path and query as forwarded without a rewrite; 0 for no limit
+     * @param contentTypes lower-case, such as {@code application/json}, {@code text/*} or {@code application/*+json};
+     *     empty for any
+     * @param requireContentType rejects bodies without a content type
      */
     record RequestLimits(
             String name, long bodyBytes, int uriBytes, List<String> contentTypes, boolean requireContentType)
@@ -34,7 +33,7 @@ public sealed interface Protection extends Policy {
             contentTypes = List.copyOf(contentTypes);
         }
 
-        /** Whether it lets everything pass. */
+        /** Whether no limit is set. */
         public boolean isNothing() {
             return bodyBytes == 0 && uriBytes == 0 && contentTypes.isEmpty() && !requireContentType;
         }

@@ -1,6 +1,6 @@
 package io.weir.config.model;
 
-/** How a backend is told, ahead of all else on a connection, which client it is for (the PROXY protocol of HAProxy). */
+/** The version of HAProxy's PROXY protocol, which sends the client address at the start of a connection. */
 public enum ProxyProtocol {
     /** A line of text. */
     V1,

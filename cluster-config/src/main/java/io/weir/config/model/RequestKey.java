@@ -1,10 +1,10 @@
 package io.weir.config.model;
 
 /**
- * What of a request names the caller: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
- * {@code path:PARAMETER}, {@code claim:NAME}, {@code route} (one key for the whole route).
+ * The request attribute used as a key: {@code consumer}, {@code address}, {@code header:NAME}, {@code query:NAME},
+ * {@code path:PARAMETER}, {@code claim:NAME} or {@code route} (one key for the whole route).
  *
- * @param name field, query or path parameter, claim; empty for the others
+ * @param name the header, parameter or claim; empty for other kinds
  */
 public record RequestKey(Kind kind, String name) {
     public enum Kind {
@@ -17,7 +17,7 @@ public record RequestKey(Kind kind, String name) {
         ROUTE
     }
 
-    /** Whether requests only have it where the consumer is identified. */
+    /** Whether the key requires an authenticated consumer. */
     public boolean isOfConsumer() {
         return kind == Kind.CONSUMER || kind == Kind.CLAIM;
     }

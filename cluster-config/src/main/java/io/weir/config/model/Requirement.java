@@ -3,9 +3,9 @@ package io.weir.config.model;
 import java.util.Arrays;
 import java.util.List;
 
-/** Which credentials a request must have. */
+/** The credentials that a request must have. */
 public sealed interface Requirement {
-    /** All that are named, in order. */
+    /** All credentials in the tree, in order. */
     List<Credential> credentials();
 
     record One(Credential credential) implements Requirement {
@@ -15,7 +15,7 @@ public sealed interface Requirement {
         }
     }
 
-    /** The first good one counts. */
+    /** The first valid credential wins. */
     record AnyOf(List<Requirement> items) implements Requirement {
         public AnyOf {
             items = List.copyOf(items);
@@ -27,7 +27,7 @@ public sealed interface Requirement {
         }
     }
 
-    /** All must be good; the request is from whom the first one shows, with the scopes and claims of all. */
+    /** All must be valid. The first determines the identity; scopes and claims are merged. */
     record AllOf(List<Requirement> items) implements Requirement {
         public AllOf {
             items = List.copyOf(items);

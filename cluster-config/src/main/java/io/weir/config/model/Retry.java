@@ -4,15 +4,15 @@ import io.weir.protocol.grpc.GrpcCode;
 import java.util.Set;
 
 /**
- * Second chances for one exchange.
+ * The retry policy of an upstream.
  *
- * @param attempts further attempts after the first; 0 to 10
- * @param statuses answers that count as failures, e.g. 503
- * @param codes ends of gRPC calls that count as failures, where nothing of an answer came before; whatever the call does
- * @param budgetPercent retries may be at most so many percent of active requests (never fewer than 3 at once)
+ * @param attempts retries after the first attempt; 0 to 10
+ * @param statuses response statuses to retry, e.g. 503
+ * @param codes gRPC codes to retry if no response data preceded them, whether or not the call is idempotent
+ * @param budgetPercent limits retries to this percentage of active requests; 3 concurrent retries are always allowed
  */
 public record Retry(int attempts, Set<Condition> on, Set<Integer> statuses, Set<GrpcCode> codes, int budgetPercent) {
-    /** Two further attempts, on other endpoints, when the connection could not be opened or broke before the answer. */
+    /** Two retries on other endpoints, after a connect failure or a reset before the response. */
     public static final Retry DEFAULT =
             new Retry(2, Set.of(Condition.CONNECT_FAILURE, Condition.RESET), Set.of(), Set.of(), 20);
 

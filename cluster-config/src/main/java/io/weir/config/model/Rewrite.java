@@ -1,9 +1,9 @@
 package io.weir.config.model;
 
 /**
- * Changes the path before forwarding: {@code prefix} is cut off and {@code replacement} put in its place.
+ * Replaces a path prefix before forwarding.
  *
- * @param mapsLocation whether addresses in answers are changed back
+ * @param mapsLocation whether URLs in responses are mapped back
  */
 public record Rewrite(String prefix, String replacement, boolean mapsLocation) {
     public Rewrite(String prefix, String replacement) {

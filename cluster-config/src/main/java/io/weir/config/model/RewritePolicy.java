@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Rewrites the heads of requests that are forwarded, and of their backends' answers, with what is known of the exchange. */
+/** Rewrites the heads of forwarded requests and backend responses with templates. */
 public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits> response) implements Policy {
     public RewritePolicy {
         response = List.copyOf(response);
     }
 
     /**
-     * @param method none: as the client has it
-     * @param path from its slash on, of literal text and variables that stand within one segment
+     * @param method empty keeps the client's
+     * @param path starts with a slash; each variable stays within one segment
      */
     public record RequestEdits(
             Optional<String> method, Optional<Template> path, TemplateEdits query, TemplateEdits headers) {
@@ -28,8 +28,8 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
     }
 
     /**
-     * @param when statuses of the backend for which this is done; empty: all
-     * @param status what the client is told instead
+     * @param when the backend statuses it applies to; empty for all
+     * @param status the replacement status
      */
     public record AnswerEdits(List<Statuses> when, Optional<Integer> status, TemplateEdits headers) {
         public AnswerEdits {
@@ -37,7 +37,7 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
         }
     }
 
-    /** From and to, both included: {@code 404} or {@code 4xx}. */
+    /** An inclusive status range: {@code 404} or {@code 4xx}. */
     public record Statuses(int from, int to) {
         @Override
         public String toString() {
@@ -45,7 +45,7 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
         }
     }
 
-    /** Removed first, then renamed (new names by old), set (replacing), added. */
+    /** Applied in the order remove, rename (old name to new), set, add. */
     public record TemplateEdits(
             List<String> remove, Map<String, String> rename, Map<String, Template> set, Map<String, Template> add) {
         public static final TemplateEdits NONE = new TemplateEdits(List.of(), Map.of(), Map.of(), Map.of());
@@ -66,7 +66,7 @@ public record RewritePolicy(String name, RequestEdits request, List<AnswerEdits>
         }
     }
 
-    /** All templates of requests and answers. */
+    /** All request and response templates. */
     public Stream<Template> templates() {
         Stream<Template> requests = Stream.concat(
                 request.path.stream(), Stream.concat(request.query.templates(), request.headers.templates()));

@@ -3,7 +3,7 @@ package io.weir.config.model;
 import java.util.List;
 import java.util.Optional;
 
-/** What matches and what is done with it. */
+/** Match conditions and the handling of matching requests. */
 public record Route(
         String name,
         Match match,

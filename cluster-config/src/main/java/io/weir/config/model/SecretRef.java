@@ -1,17 +1,16 @@
 package io.weir.config.model;
 
 /**
- * Where a secret or a file is found, on each node: {@code env:NAME} or {@code file:PATH}; a relative path counts from the
- * folder of the node's document. What it refers to is never part of the document.
+ * A reference to a secret or file on each node: {@code env:NAME} or {@code file:PATH}. Relative paths start at the
+ * directory of the node's configuration file. The content is never part of the configuration.
  */
 public record SecretRef(Kind kind, String name) {
-    /** Where to look. */
     public enum Kind {
         ENV,
         FILE
     }
 
-    /** As the document spells it. */
+    /** In configuration syntax. */
     @Override
     public String toString() {
         return (kind == Kind.ENV ? "env:" : "file:") + name;

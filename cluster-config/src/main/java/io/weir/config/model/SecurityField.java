@@ -2,7 +2,7 @@ package io.weir.config.model;
 
 import java.util.Locale;
 
-/** Fields of answers that make browsers careful, one value each. */
+/** Single-valued security headers of responses. */
 public enum SecurityField {
     X_CONTENT_TYPE_OPTIONS("content-type-options", "nosniff"),
     REFERRER_POLICY("referrer-policy", "strict-origin-when-cross-origin"),
@@ -20,17 +20,17 @@ public enum SecurityField {
         this.normal = normal;
     }
 
-    /** What the document calls it. */
+    /** The configuration key. */
     public String word() {
         return word;
     }
 
-    /** The value unless another is said; empty: left out. */
+    /** The default value; empty omits the header. */
     public String normal() {
         return normal;
     }
 
-    /** What it is called in an answer. */
+    /** The header name. */
     public String header() {
         StringBuilder header = new StringBuilder();
         for (String part : name().split("_", -1)) {

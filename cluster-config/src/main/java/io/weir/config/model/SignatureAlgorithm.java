@@ -3,7 +3,7 @@ package io.weir.config.model;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** How requests are signed, by the names of the registry for HTTP message signatures (RFC 9421 §6.2) and draft-cavage. */
+/** Request signature algorithms, named as in RFC 9421 §6.2 and draft-cavage. */
 public enum SignatureAlgorithm {
     RSA_PSS_SHA512,
     RSA_V1_5_SHA256,
@@ -11,14 +11,14 @@ public enum SignatureAlgorithm {
     ECDSA_P384_SHA384,
     ED25519,
     HMAC_SHA256,
-    /** Of {@code hmac} only: the registry of RFC 9421 does not have it. */
+    /** Only for {@code hmac}; not in the RFC 9421 registry. */
     HMAC_SHA384,
-    /** Of {@code hmac} only: the registry of RFC 9421 does not have it. */
+    /** Only for {@code hmac}; not in the RFC 9421 registry. */
     HMAC_SHA512;
 
     private final String word = EnumWords.of(this).replace("v1-5", "v1_5");
 
-    /** As documents and requests spell it, e.g. {@code rsa-pss-sha512}. */
+    /** The name in configurations and requests, e.g. {@code rsa-pss-sha512}. */
     public String word() {
         return word;
     }

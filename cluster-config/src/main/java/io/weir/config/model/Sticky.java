@@ -7,6 +7,6 @@ public sealed interface Sticky {
     /** @param name cookie name */
     record Cookie(String name) implements Sticky {}
 
-    /** @param idle an assignment unused for so long is forgotten */
+    /** @param idle the time after which an unused assignment expires */
     record Learned(RequestKey key, Duration idle) implements Sticky {}
 }

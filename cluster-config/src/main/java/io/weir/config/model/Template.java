@@ -5,17 +5,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Text with variables in it, filled for each exchange: {@code "/users/{path.id}"}, {@code "{query.page|1}"}. Braces that are
- * meant are doubled.
+ * Text with variables, expanded per exchange: {@code "/users/{path.id}"}, {@code "{query.page|1}"}. Literal braces are
+ * doubled.
  */
 public record Template(List<Part> parts) {
-    /** One stretch of a template. */
+    /** A literal or a placeholder. */
     public sealed interface Part {}
 
-    /** @param text as it lands, braces not doubled */
+    /** @param text with braces unescaped */
     public record Text(String text) implements Part {}
 
-    /** @param otherwise what is taken when the exchange has no such thing */
+    /** @param otherwise the default if the variable has no value */
     public record Filled(Variable variable, Optional<String> otherwise) implements Part {}
 
     public Template {
@@ -27,12 +27,11 @@ public record Template(List<Part> parts) {
         return new Template(text.isEmpty() ? List.of() : List.of(new Text(text)));
     }
 
-    /** All that it needs to know. */
     public Stream<Variable> variables() {
         return parts.stream().filter(Filled.class::isInstance).map(part -> ((Filled) part).variable);
     }
 
-    /** As the document spells it. */
+    /** In configuration syntax. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();

@@ -1,9 +1,9 @@
 package io.weir.config.model;
 
-/** Which protocol versions and suites are offered and accepted. */
+/** The enabled TLS versions and cipher suites. */
 public enum TlsProfile {
-    /** TLS 1.3 alone. */
+    /** TLS 1.3 only. */
     MODERN,
-    /** TLS 1.3, and 1.2 with forward secrecy and authenticated encryption alone. */
+    /** TLS 1.3, and TLS 1.2 restricted to AEAD suites with forward secrecy. */
     INTERMEDIATE
 }

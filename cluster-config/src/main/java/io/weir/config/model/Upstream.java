@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of endpoints that serve the same thing; spoken to in plain text without {@code tls}.
+ * A group of equivalent endpoints. Connections are plaintext without {@code tls}.
  *
- * @param proxyProtocol connections of tcp listeners begin with a header that names the client; empty: they do not
- * @param paths where it differs from {@link Defaults#paths}
+ * @param proxyProtocol the PROXY header to send for TCP listeners, if any
+ * @param paths overrides {@link Defaults#paths}
  */
 public record Upstream(
         String name,
@@ -26,7 +26,7 @@ public record Upstream(
         endpoints = List.copyOf(endpoints);
     }
 
-    /** With the defaults for its paths. */
+    /** With default path handling. */
     public Upstream(
             String name,
             UpstreamProtocol protocol,

@@ -1,11 +1,11 @@
 package io.weir.config.model;
 
-/** What is spoken with the endpoints of an upstream. */
+/** The protocol used to reach an upstream's endpoints. */
 public enum UpstreamProtocol {
     HTTP_1_1("http/1.1"),
-    /** HTTP/2: in plain text without asking first (RFC 9113 §3.3), over TLS only where the endpoint agrees to it. */
+    /** HTTP/2: with prior knowledge in plaintext (RFC 9113 §3.3); over TLS the endpoint must negotiate it. */
     H2("h2"),
-    /** What the endpoint prefers of both, as agreed upon by TLS. */
+    /** Negotiated by ALPN. */
     AUTO("auto");
 
     private final String word;
@@ -14,7 +14,7 @@ public enum UpstreamProtocol {
         this.word = word;
     }
 
-    /** As documents spell it. */
+    /** In configuration syntax. */
     public String word() {
         return word;
     }

@@ -4,9 +4,9 @@ import java.time.Duration;
 
 /**
  * @param connect until the connection is open
- * @param response from the request's last byte to the answer's head
- * @param idle between two bytes of an answer, and how long an unused connection is kept
- * @param total the whole exchange, retries included; zero means none
+ * @param response from the request's last byte to the response head
+ * @param idle between two bytes of a response, and how long an unused connection is kept
+ * @param total the whole exchange, including retries; zero means none
  */
 public record UpstreamTimeouts(Duration connect, Duration response, Duration idle, Duration total) {
     public static final UpstreamTimeouts DEFAULT =

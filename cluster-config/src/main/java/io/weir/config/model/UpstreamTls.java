@@ -3,12 +3,12 @@ package io.weir.config.model;
 import java.util.Optional;
 
 /**
- * TLS to the endpoints of an upstream.
+ * TLS to an upstream's endpoints.
  *
- * @param trust PEM certificates of whom to trust; empty: whom the platform trusts
- * @param serverName the name that is asked for (SNI) and has to be in the endpoint's certificate; empty: the endpoint's host
- * @param verify false: whoever answers is believed
- * @param certificate the name of the certificate that is shown to endpoints that ask for one
+ * @param trust CAs as PEM; empty uses the system trust store
+ * @param serverName sent as SNI and required in the certificate; empty uses the endpoint's host
+ * @param verify false disables certificate verification
+ * @param certificate the name of the client certificate
  */
 public record UpstreamTls(
         Optional<SecretRef> trust,
@@ -16,7 +16,7 @@ public record UpstreamTls(
         boolean verify,
         Optional<String> certificate,
         TlsProfile profile) {
-    /** Verified against whom the platform trusts. */
+    /** Verifies against the system trust store. */
     public static final UpstreamTls DEFAULT =
             new UpstreamTls(Optional.empty(), Optional.empty(), true, Optional.empty(), TlsProfile.INTERMEDIATE);
 }

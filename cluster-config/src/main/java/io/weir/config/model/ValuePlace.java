@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where a value of a message stands.
+ * The location of a value in a message.
  *
- * @param name of the body: a JSON Pointer (RFC 6901), in which {@code *} is each element of an array; else the parameter's
- *     or field's name
+ * @param name for the body, a JSON Pointer (RFC 6901) in which {@code *} selects every array element; otherwise the
+ *     parameter or header name
  */
 public record ValuePlace(Kind kind, String name) {
     private static final Pattern POINTER = Pattern.compile("(?:/(?:[^/~]|~[01])*)*");
@@ -16,16 +16,15 @@ public record ValuePlace(Kind kind, String name) {
     private static final Pattern PARAMETER = Pattern.compile("[A-Za-z_][A-Za-z0-9_-]{0,63}");
     private static final int MAX_POINTER_LENGTH = 1_000;
 
-    /** Which part of a message. */
     public enum Kind {
         BODY,
         HEADER,
         QUERY,
-        /** A parameter of a path that a rule {@code path} names. */
+        /** A path parameter declared by a {@code path} rule. */
         PATH
     }
 
-    /** Of what a document says: {@code /customer/id}, {@code header:X-Tenant}, {@code query:page}, {@code path:id}. */
+    /** Parses {@code /customer/id}, {@code header:X-Tenant}, {@code query:page} or {@code path:id}. */
     public static Optional<ValuePlace> of(String text) {
         if (text.isEmpty() || text.startsWith("/")) {
             boolean good =
@@ -50,7 +49,7 @@ public record ValuePlace(Kind kind, String name) {
         return kind == Kind.BODY;
     }
 
-    /** As a document says it. */
+    /** In configuration syntax. */
     @Override
     public String toString() {
         return inBody() ? name : kind.name().toLowerCase(java.util.Locale.ROOT) + ":" + name;

@@ -4,14 +4,13 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Something of an exchange that a {@link Template} names: {@code path.id}, {@code consumer.name}, {@code request.header.x}.
+ * A {@link Template} variable: {@code path.id}, {@code consumer.name}, {@code request.header.x}.
  *
- * @param name of the path parameter, query parameter, field or claim; empty for kinds that have none
+ * @param name the path parameter, query parameter, header or claim; empty for other kinds
  */
 public record Variable(Kind kind, String name) {
-    /** What a variable is of. */
     public enum Kind {
-        /** What {@code /**} at the end of the route's path stands for. */
+        /** The suffix matched by {@code /**} in the route's path. */
         PATH_REST("path.**", false),
         PATH("path.", true),
         QUERY("query.", true),
@@ -38,7 +37,7 @@ public record Variable(Kind kind, String name) {
             this.named = named;
         }
 
-        /** What it begins with, where a name follows, or is. */
+        /** The variable's full name, or its prefix if a name follows. */
         public String word() {
             return word;
         }
@@ -48,18 +47,18 @@ public record Variable(Kind kind, String name) {
             return named;
         }
 
-        /** It is only known when the backend has answered. */
+        /** Whether it is available only after the backend has responded. */
         public boolean isOfAnswer() {
             return this == RESPONSE_HEADER || this == RESPONSE_STATUS;
         }
 
-        /** It says who calls. */
+        /** Whether it describes the consumer. */
         public boolean isOfConsumer() {
             return this == CONSUMER_NAME || this == CONSUMER_GROUPS || this == CONSUMER_PLAN;
         }
     }
 
-    /** Empty when no variable is spelled so. Whether the name is a good one is not looked at. */
+    /** Empty if the variable is unknown. The name part is not validated. */
     public static Optional<Variable> of(String text) {
         return Arrays.stream(Kind.values())
                 .filter(kind -> kind.named
@@ -69,7 +68,7 @@ public record Variable(Kind kind, String name) {
                 .findFirst();
     }
 
-    /** As the document spells it. */
+    /** In configuration syntax. */
     @Override
     public String toString() {
         return kind.word + name;

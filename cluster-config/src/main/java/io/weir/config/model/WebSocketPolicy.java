@@ -3,17 +3,17 @@ package io.weir.config.model;
 import java.time.Duration;
 
 /**
- * Whether WebSockets may be opened, and for how long.
+ * Controls WebSocket upgrades.
  *
- * @param allowed else they are answered 403, and {@code idle} and {@code lifetime} say nothing
- * @param idle without a byte in either direction
- * @param lifetime from the 101; {@link Duration#ZERO}: as long as the two like
+ * @param allowed if false, upgrades get 403 and the timeouts are unused
+ * @param idle time without a byte in either direction
+ * @param lifetime counted from the 101 response; {@link Duration#ZERO} for unlimited
  */
 public record WebSocketPolicy(String name, boolean allowed, Duration idle, Duration lifetime) implements Policy {
-    /** Where no policy says otherwise. */
+    /** The default idle timeout. */
     public static final Duration IDLE = Duration.ofMinutes(5);
 
-    /** Refuses all. */
+    /** Rejects all upgrades. */
     public static WebSocketPolicy none(String name) {
         return new WebSocketPolicy(name, false, IDLE, Duration.ZERO);
     }

@@ -1,6 +1,4 @@
-/**
- * The gateway document as records: immutable, validated elsewhere, no IO. Open {@link GatewayDocument} first.
- */
+/** The gateway configuration as immutable records, without validation or I/O. Start with {@link GatewayDocument}. */
 @NullMarked
 package io.weir.config.model;
 

@@ -57,7 +57,7 @@ final class AcmeReader {
         return hosts;
     }
 
-    /** Servers want other proofs for wildcards, and most give nothing to bare addresses. */
+    /** Wildcards need other challenge types, and most CAs do not issue for IP addresses. */
     private static Optional<String> host(String text) {
         return Terms.hostPattern(text)
                 .filter(host -> !host.startsWith("*") && !host.startsWith("[") && !Addresses.isV4(host));

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what a route does: {@code to}, {@code redirect}, {@code respond}, and {@code rewrite} of the path before it. */
+/** Reads a route's action ({@code to}, {@code redirect} or {@code respond}) and its path rewrite. */
 final class ActionReader {
     static final String TEXT = "text/plain; charset=utf-8";
 

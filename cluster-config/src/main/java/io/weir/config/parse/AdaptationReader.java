@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads {@code apis[].versions[].adapt}, and proves its examples. */
+/** Reads {@code apis[].versions[].adapt} and verifies its examples. */
 final class AdaptationReader {
     static final String EXPECTED = "a mapping such as { from: v2, request: [ { rename: { from: /a, to: /b } } ] }";
     private static final int MIN_BODY = 1024;
@@ -23,7 +23,7 @@ final class AdaptationReader {
 
     private static final String EXAMPLES = "mappings such as { request: { a: 1 }, becomes: { b: 1 } }";
 
-    /** What an example is of that does not say it. */
+    /** The default methods of examples. */
     static final String POST = "POST";
 
     static final String GET = "GET";
@@ -126,7 +126,7 @@ final class AdaptationReader {
         }
     }
 
-    /** Whether the parameters of paths that an adaptation speaks of come from somewhere and lead somewhere. */
+    /** Checks that every path parameter of an adaptation has a source and a destination. */
     private static final class PathRules {
         private PathRules() {}
 

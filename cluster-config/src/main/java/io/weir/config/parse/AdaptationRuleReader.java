@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one rule of an adaptation: a mapping with one word. */
+/** Reads one adaptation rule: a mapping with one keyword. */
 final class AdaptationRuleReader {
     static final String EXPECTED = "a mapping with one operation, e.g. { rename: { from: /a, to: /b } }";
     static final String FORM = "text, number or boolean";
@@ -27,7 +27,7 @@ final class AdaptationRuleReader {
     private static final String STATUS = "a status from 200 to 599 that is not 206, 304";
     private static final ValuePlace NOWHERE = new ValuePlace(ValuePlace.Kind.BODY, "/");
 
-    /** Fields that say how the rest is to be read: the gateway's own business. */
+    /** Headers that describe the message itself and are managed by the gateway. */
     private static final Set<String> OF_THE_MESSAGE = Set.of(
             "content-type",
             "content-encoding",
@@ -40,7 +40,6 @@ final class AdaptationRuleReader {
             "cookie",
             "set-cookie");
 
-    /** Which way the message goes. */
     enum Side {
         REQUEST,
         ANSWER
@@ -54,7 +53,7 @@ final class AdaptationRuleReader {
         this.side = side;
     }
 
-    /** Empty when it is none. */
+    /** Empty if it is not a valid rule. */
     static Optional<AdaptationRule> read(Fields rule, Side side) {
         AdaptationRuleReader reader = new AdaptationRuleReader(rule, side);
         Optional<AdaptationRule> read = reader.rule();

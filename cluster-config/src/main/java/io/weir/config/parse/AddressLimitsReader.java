@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.ListenerLimits.PerAddress;
 import java.util.Optional;
 
-/** Reads what a listener bounds for each address, and how it is written. */
+/** Reads a listener's per-address limits. */
 final class AddressLimitsReader {
     private static final String RATE = "a rate such as 50/s or 100/m, at most 1000000/s";
     private static final double FASTEST = 1e6;
@@ -28,7 +28,7 @@ final class AddressLimitsReader {
         return Terms.rate(text, FASTEST);
     }
 
-    /** Those of one second, at least one. */
+    /** One second's worth of connections, at least one. */
     private static int usualBurst(double perSecond) {
         return (int) Math.min(MAX_BURST, RateLimitReader.defaultBurst(perSecond));
     }

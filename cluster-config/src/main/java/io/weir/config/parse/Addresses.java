@@ -4,11 +4,11 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
-/** IP addresses as text; never asks DNS. */
+/** Validates IP address literals without DNS lookups. */
 final class Addresses {
     private static final Pattern V4 =
             Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)");
-    /** Groups of more than four digits are let through by the JDK, but by nobody else. */
+    /** Excludes groups of more than four digits, which only the JDK accepts. */
     private static final Pattern V6_CHARACTERS = Pattern.compile("(?!.*[0-9a-fA-F]{5})[0-9a-fA-F:.]{2,45}");
 
     private Addresses() {}
@@ -23,7 +23,7 @@ final class Addresses {
             return false;
         }
         try {
-            // A text with a colon is a literal to the JDK: it is parsed, or refused, without a look-up.
+            // The JDK treats text with a colon as a literal and does no lookup.
             return InetAddress.getByName(text) != null;
         } catch (UnknownHostException e) {
             return false;

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Where one name or path may be taken for another that has other rights. */
+/** Warns about names and paths that may be confused with others that have different permissions. */
 final class AmbiguityWarnings {
     private static final Pattern PARAMETER = Pattern.compile("\\{[^/}]*}");
 
@@ -34,7 +34,7 @@ final class AmbiguityWarnings {
         return found;
     }
 
-    /** Consumers with credentials of their own whom anybody can be who gets a token for that name. */
+    /** Finds consumers with their own credentials that anyone with a token for their name could impersonate. */
     private static void addNames(GatewayDocument document, List<Warnings.Warning> found) {
         List<String> names = document.consumers().stream()
                 .filter(consumer -> consumer.tokens().isEmpty() && hasCredentials(consumer))
@@ -75,7 +75,7 @@ final class AmbiguityWarnings {
         return credential instanceof Credential.Oidc oidc ? Optional.of(oidc.mapping()) : Optional.empty();
     }
 
-    /** Routes for what some backends take for one path, with different policies: each goes by its own. */
+    /** Finds routes with different policies whose paths some backends treat as equal. */
     private static void addPaths(GatewayDocument document, List<Warnings.Warning> found) {
         Map<String, PathHandling> upstreams = new HashMap<>();
         for (Upstream upstream : document.upstreams()) {

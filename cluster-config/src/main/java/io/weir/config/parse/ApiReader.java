@@ -117,7 +117,7 @@ final class ApiReader {
         return version;
     }
 
-    /** A default version in the path is reached without its name too, so only the api's own path may be cut. */
+    /** A default version is also reachable without its path segment, so only the API's own prefix may be stripped. */
     private static Optional<Rewrite> rewrite(
             Fields fields, String path, Api.Versioning versioning, String name, boolean isDefault) {
         boolean named = versioning.by() == Api.By.PATH && !isDefault && !name.isEmpty();
@@ -125,14 +125,14 @@ final class ApiReader {
         return ActionReader.rewrite(fields, PathPattern.of(named ? begin + "/" + name + "/**" : begin + "/**"));
     }
 
-    /** Finds where versions lead that are adaptations of others. */
+    /** Resolves the targets of adapted versions. */
     private static final class AdaptedVersions {
         static final Action.Forward NOWHERE = new Action.Forward(List.of());
         private static final int MAX_LENGTH = 8;
 
         private AdaptedVersions() {}
 
-        /** What an adaptation has from the version that it is made of. */
+        /** Rejects a field that an adapted version inherits from its base version. */
         static void refuse(Fields fields, String field) {
             if (fields.has(field)) {
                 fields.tree(field);
@@ -144,9 +144,9 @@ final class ApiReader {
         }
 
         /**
-         * With targets for all; a chain that leads nowhere is a mistake.
+         * Fills in the targets and reports broken chains.
          *
-         * @param places of what adaptations are made of, by the name of their version
+         * @param places the location of each adaptation's base reference, by version name
          */
         static List<Api.Version> resolve(List<Api.Version> versions, Map<String, Place> places, Mistakes mistakes) {
             Map<String, Api.Version> byName = new HashMap<>();

@@ -89,7 +89,7 @@ final class AuthenticateReader {
         return branch;
     }
 
-    /** Anonymous lets in whoever comes that far: what stood behind it would never count. */
+    /** Anonymous admits every request that reaches it, so later items would be unreachable. */
     private static void checkAnonymous(Requirement requirement, Fields fields) {
         boolean misplaced = requirement instanceof Requirement.AnyOf any
                 ? any.items().stream()
@@ -117,7 +117,7 @@ final class AuthenticateReader {
         return items.stream().anyMatch(item -> isAnonymous(item) || hidesAnonymous(item));
     }
 
-    /** Reads {@code authenticate.failure-limit}: {@code off} or how many failures are listened to. */
+    /** Reads {@code authenticate.failure-limit}: {@code off} or the number of failures allowed. */
     private static final class GuessingReader {
         private static final String OFF = "off";
         private static final String EXPECTED = "off, or a mapping such as { failures: 10, per: 1m }";

@@ -7,7 +7,7 @@ import io.weir.config.model.Policy;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads {@code authorize}: a tree of all-of, any-of and not whose leaves ask something of the request. */
+/** Reads {@code authorize}: a tree of all-of, any-of and not whose leaves are request conditions. */
 final class AuthorizeReader {
     static final String EXPECTED =
             "one of all-of, any-of, not, anyone, authenticated, group, scope, claim, consumer, plan, method, certificate, cel";

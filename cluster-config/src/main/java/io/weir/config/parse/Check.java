@@ -10,27 +10,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** {@code ./weir check FILE}: says what is wrong with a document, one line for each mistake. */
+/** Implements {@code ./weir check FILE}, which validates a configuration file. */
 public final class Check {
     private Check() {}
 
     /**
-     * Prints one line for each mistake, or one that says what is in the document and one for each warning.
+     * Prints one line per error, or a summary and one line per warning.
      *
-     * @return the exit status: 0 valid, 1 mistakes, 2 the file cannot be read
+     * @return the exit status: 0 valid, 1 invalid, 2 unreadable
      */
     public static int run(Path file, PrintStream out) {
         return run(file, out, document -> new Findings(List.of(), List.of()));
     }
 
     /**
-     * What else there is to say of a document without mistakes, a line each.
+     * Further findings about a configuration that parsed without errors, one line each.
      *
-     * @param mistakes nodes would refuse it for each of them
+     * @param mistakes errors that would make nodes reject it
      */
     public record Findings(List<String> mistakes, List<String> warnings) {}
 
-    /** @param files looks at what the document refers to */
+    /** @param files checks the files that the configuration refers to */
     public static int run(Path file, PrintStream out, Function<GatewayDocument, Findings> files) {
         String text;
         try {
@@ -56,7 +56,7 @@ public final class Check {
         return result.mistakes().isEmpty() && wrong.isEmpty() ? 0 : 1;
     }
 
-    /** What to print for a result. */
+    /** The output lines for a result. */
     public static List<String> lines(ParseResult result, String fileName) {
         return result.document()
                 .map(document -> valid(document, result, fileName))

@@ -5,14 +5,14 @@ import io.weir.config.model.GatewayDocument;
 /**
  * A valid configuration.
  *
- * @param text as it was submitted, comments and order included
- * @param document what it means
+ * @param text as submitted, including comments and order
+ * @param document the parsed form
  */
 public record Configuration(String text, GatewayDocument document) {
-    /** That of a cluster that was never given one. */
+    /** The configuration of a new cluster. */
     public static final Configuration EMPTY = new Configuration("weir: 1\n", GatewayDocument.EMPTY);
 
-    /** @throws IllegalArgumentException naming the mistakes, when there are any */
+    /** @throws IllegalArgumentException listing the errors, if the text is invalid */
     public static Configuration of(String text) {
         return new Configuration(
                 text, DocumentReader.read(text, "configuration").orThrow());

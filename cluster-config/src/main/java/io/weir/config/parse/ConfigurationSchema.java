@@ -16,12 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the configuration as a JSON Schema (draft 7, which editors support best): the names of all fields, where lists and
- * mappings are expected, and what a value should be. {@code weir check} knows more: values, references and what goes together.
+ * Describes the configuration as a JSON Schema (draft 7, which editors support best): field names, lists, mappings and
+ * expected values. {@code weir check} also validates values, references and combinations.
  *
- * <p>The schema comes from the readers. Each field is given a mapping, a list and a word, which shows what the readers look for in it
- * and what they reject. Fields that are only known when they are there, or beside others, are found by giving each field that a
- * reader asks for.
+ * <p>The schema is derived by probing the readers. Each field is given a mapping, a list and a scalar, to see what the
+ * readers look up and what they reject. Conditional fields are found by supplying each field that a reader tests for.
  */
 public final class ConfigurationSchema {
     private static final String FILE = "schema.json";
@@ -33,7 +32,7 @@ public final class ConfigurationSchema {
 
     private static @Nullable String made;
 
-    /** By place and value. */
+    /** Cached by location and value. */
     private final Map<String, Reply> replies = new HashMap<>();
 
     private ConfigurationSchema() {}
@@ -48,7 +47,7 @@ public final class ConfigurationSchema {
         return text;
     }
 
-    /** What reading a value shows. */
+    /** The result of probing the readers with a value. */
     private record Reply(
             Map<String, Set<String>> known,
             Map<String, Set<String>> asked,
@@ -62,7 +61,7 @@ public final class ConfigurationSchema {
             return asked.getOrDefault(name(place), Set.of());
         }
 
-        /** Why there can be no such value at the place. */
+        /** The error, if such a value is not allowed at this location. */
         Optional<Mistake> rejection(List<String> place) {
             String name = name(place);
             return mistakes.stream()
@@ -152,7 +151,7 @@ public final class ConfigurationSchema {
         schema.put("additionalProperties", false);
     }
 
-    /** All fields of a mapping, also those that are only known beside others. */
+    /** All fields of a mapping, including those that depend on other fields. */
     private Set<String> fields(List<String> place) {
         Reply empty = read(place, MAPPING);
         Set<String> known = new LinkedHashSet<>(empty.fieldsOf(place));
@@ -172,7 +171,7 @@ public final class ConfigurationSchema {
         return known;
     }
 
-    /** The rules of {@code authorize} contain such rules, for instance: a reference ends the recursion. */
+    /** Detects recursive structures, such as {@code authorize} rules, which are written as a reference. */
     private Optional<String> enclosing(List<String> place, Set<String> fields) {
         for (int end = 1; end < place.size(); end++) {
             List<String> outer = place.subList(0, end);
@@ -225,7 +224,7 @@ public final class ConfigurationSchema {
         return new Reply(known, asked, earlier, result.mistakes());
     }
 
-    /** As mistakes have it: {@code upstreams[0].timeouts}. */
+    /** Formatted as in error messages: {@code upstreams[0].timeouts}. */
     private static String name(List<String> place) {
         StringBuilder name = new StringBuilder();
         for (String step : place) {

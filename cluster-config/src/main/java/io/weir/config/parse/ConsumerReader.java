@@ -29,7 +29,7 @@ final class ConsumerReader {
     private static final String USER_NAME = "user name";
     private static final String USERNAME = "a user name without a colon, at most 100 characters";
 
-    /** A colon would end it (RFC 7617 §2). */
+    /** A colon would end the user name (RFC 7617 §2). */
     private static final Pattern USERNAMES = Pattern.compile("[^:\\p{Cntrl}]{1,100}");
 
     private ConsumerReader() {}
@@ -53,7 +53,7 @@ final class ConsumerReader {
         return new Consumer(name, groups, plan, keys, basic, tokens, certificates, signatureKeys);
     }
 
-    /** What {@link #read} notes about a consumer, for one that was read before from the same text. */
+    /** Registers a reused consumer for the cross-checks, as {@link #read} would. */
     static void again(Reading reading, Consumer consumer) {
         CrossChecks checks = reading.checks();
         reading.names().declare(Names.Kind.CONSUMER, consumer.name(), Place.NOWHERE);
@@ -81,7 +81,7 @@ final class ConsumerReader {
         return new Consumer.ApiKey(hash, name, notBefore, expires, scopes);
     }
 
-    /** A key that is never good is a slip. */
+    /** Rejects an empty validity period. */
     static void checkOrder(Fields fields, Optional<Instant> notBefore, Optional<Instant> expires) {
         if (notBefore.isPresent() && expires.isPresent() && !notBefore.get().isBefore(expires.get())) {
             fields.mistake("expires", "is not after not-before", "a later time");
@@ -101,7 +101,7 @@ final class ConsumerReader {
         return USERNAMES.matcher(text).matches() ? Optional.of(text) : Optional.empty();
     }
 
-    /** Reads {@code jwt} of a consumer: which issuer calls it what. */
+    /** Reads a consumer's {@code jwt}: its subject at each issuer. */
     private static final class TokenSubjectReader {
         private static final String EXPECTED = "{ issuer: ISSUER, subject: SUBJECT }";
 
@@ -124,7 +124,7 @@ final class ConsumerReader {
         }
     }
 
-    /** Reads and writes {@code signature-keys} of a consumer. */
+    /** Reads a consumer's {@code signature-keys}. */
     private static final class SignatureKeyReader {
         static final String KEY_ID = "signature key id";
 

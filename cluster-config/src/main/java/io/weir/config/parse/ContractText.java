@@ -3,15 +3,15 @@ package io.weir.config.parse;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads texts in YAML or JSON that are no gateway documents, such as an OpenAPI description. Stateless, thread-safe. */
+/** Reads auxiliary YAML or JSON files, such as an OpenAPI description. Stateless, thread-safe. */
 public final class ContractText {
     private ContractText() {}
 
     /**
-     * As JSON on one line.
+     * Converts the text to single-line JSON.
      *
-     * @param fileName what mistakes call the text; {@code .json} is read as JSON, anything else as what it looks like
-     * @throws NotReadable with every place that is wrong
+     * @param fileName used in errors; {@code .json} forces JSON, otherwise the format is detected
+     * @throws NotReadable with all errors
      */
     public static String json(String text, String fileName) throws NotReadable {
         Mistakes mistakes = new Mistakes(fileName);
@@ -32,7 +32,7 @@ public final class ContractText {
         throw new NotReadable(mistakes.sorted());
     }
 
-    /** What is wrong with a text. */
+    /** The text could not be parsed. */
     public static final class NotReadable extends Exception {
         private static final long serialVersionUID = 1L;
         private static final int SHOWN = 5;

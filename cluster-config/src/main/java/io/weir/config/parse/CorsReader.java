@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads {@code cors}, and how it is written. */
+/** Reads {@code cors}. */
 final class CorsReader {
     private static final String ORIGINS = Origins.ORIGIN + "; or null; or * alone";
     private static final Duration MAX_DURATION = Duration.ofDays(1);
@@ -37,7 +37,7 @@ final class CorsReader {
         return text.equals("null") ? Optional.of(text) : Origins.pattern(text);
     }
 
-    /** One or more words, or {@code *} and nothing beside it. */
+    /** One or more values, or {@code *} alone. */
     private static List<String> list(
             Fields fields,
             String field,
@@ -73,7 +73,7 @@ final class CorsReader {
         return fields.value(field, Terms::truth, Terms.TRUTH).orElse(false);
     }
 
-    /** What would let every page act for whoever visits it, or what browsers would not understand as it is meant. */
+    /** Rejects settings that would let any site act as its visitor, or that browsers would misinterpret. */
     private static void check(Fields fields, Cors cors) {
         if (!cors.credentials()) {
             return;

@@ -17,12 +17,12 @@ import java.util.function.Function;
 
 /** Reads one credential of {@code authenticate}: a mapping with one field, whose name is the kind. */
 final class CredentialReader {
-    /** What an item of any-of and all-of looks like. */
+    /** The expected form of an any-of or all-of item. */
     static final String EXPECTED = "a mapping such as { api-key: { header: X-Api-Key } }";
 
     private static final String BY = "san-dns, san-uri, san-email, subject, subject-cn or fingerprint";
 
-    /** How one kind is read. The reader ends the fields itself; empty after a mistake. */
+    /** The reader of one kind. It ends the fields itself and returns empty after an error. */
     private record Kind(String expected, Function<Fields, Optional<Credential>> read) {}
 
     private static final Map<String, Kind> KINDS = new LinkedHashMap<>();
@@ -90,7 +90,7 @@ final class CredentialReader {
         return Optional.of(new Credential.Anonymous(consumer));
     }
 
-    /** Reads where an API key is looked for. */
+    /** Reads the location of an API key. */
     private static final class ApiKeyPlaceReader {
         private ApiKeyPlaceReader() {}
 
@@ -119,7 +119,7 @@ final class CredentialReader {
         }
     }
 
-    /** Reads and writes {@code hmac} of a policy. */
+    /** Reads a policy's {@code hmac}. */
     private static final class HmacReader {
         private static final String HEADER = "request-line or a header name in lower case";
         private static final String ALGORITHM = "hmac-sha256, hmac-sha384 or hmac-sha512";

@@ -22,14 +22,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** What only shows when several resources are seen together. Each check is near linear in the document's size. */
+/** Checks that span several resources. Each is nearly linear in the configuration's size. */
 final class CrossChecks {
     /**
-     * Something that takes requests: a route, or a version of an api.
+     * A route or an API version.
      *
-     * @param behind policies of the version that an adaptation ends with
-     * @param path of a route; empty: it is an api's
-     * @param edits its own, of headers
+     * @param behind the policies of the last version in its adaptation chain
+     * @param path the route's path; empty for an API
+     * @param edits its own header edits
      */
     private record Taker(
             List<String> policies,
@@ -70,7 +70,7 @@ final class CrossChecks {
         }
     }
 
-    /** @param kind what must be there once among all consumers: a user name, a certificate, a key's id */
+    /** @param kind the value that must be unique among consumers: a user name, certificate or key id */
     void unique(String kind, String value, Place place) {
         Place first = credentials.putIfAbsent(kind + " " + value, place);
         if (first != null) {
@@ -107,7 +107,7 @@ final class CrossChecks {
         add(route, policiesAt, at);
     }
 
-    /** One of those that were read before, and valid together. */
+    /** Registers a route reused from an earlier, valid configuration. */
     void again(Route route) {
         ties.again(route);
         add(route, Place.NOWHERE, Place.NOWHERE);
@@ -148,7 +148,7 @@ final class CrossChecks {
         return chain.size() == 1 ? List.of() : chain.get(chain.size() - 1).policies();
     }
 
-    /** After everything was read. */
+    /** Call after all resources are read. */
     void check(List<Policy> policies, List<Upstream> upstreams) {
         Map<String, Policy> policyByName = new HashMap<>();
         policies.forEach(policy -> policyByName.put(policy.name(), policy));
@@ -251,7 +251,7 @@ final class CrossChecks {
         }
     }
 
-    /** What another version rewrites has to be known of this one's clients, too. */
+    /** The variables in the base version's rewrites must also be available for this version's requests. */
     private void checkBehind(Taker taker, Map<String, Policy> byName) {
         named(taker.behind, byName).forEach(policy -> checkTemplates(policy, taker, byName));
     }
@@ -263,7 +263,7 @@ final class CrossChecks {
                 mistakes, policies, taker.parameters(), isOpen, taker.path.isEmpty(), taker.policiesAt);
     }
 
-    /** A rule that could let nobody pass. */
+    /** Reports a certificate rule when no listener requests client certificates. */
     private void checkCertificate(Policy.Authorize authorize, Taker taker) {
         if (authorize.rule().asksForCertificate() && !clientsAreAsked) {
             String message = "\"" + authorize.name() + "\" requires a client certificate, but no listener requests one";
@@ -298,7 +298,7 @@ final class CrossChecks {
         }
     }
 
-    /** A key must be something that requests of this route can have. */
+    /** The key must be available for requests on this route. */
     private void checkKey(RequestKey key, String owner, Taker taker, Map<String, Policy> byName) {
         if (key.isOfConsumer() && !authenticates(taker, byName)) {
             String message = owner + " is keyed by " + key + ", but no policy here identifies a consumer";

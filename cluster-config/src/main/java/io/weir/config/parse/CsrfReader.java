@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.BrowserPolicy.Csrf;
 
-/** Reads {@code csrf}, and how it is written. */
+/** Reads {@code csrf}. */
 final class CsrfReader {
     private CsrfReader() {}
 

@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.Defaults;
 import java.util.Optional;
 
-/** Reads and writes {@code defaults}. */
+/** Reads {@code defaults}. */
 final class DefaultsReader {
     private DefaultsReader() {}
 

@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The lists of a document, filled while its text is read. */
+/** The top-level lists of a configuration, filled during parsing. */
 final class DocumentLists implements ListItems {
     final Map<String, Items<?>> all = new LinkedHashMap<>();
     final Items<Listener> listeners;
@@ -39,12 +39,12 @@ final class DocumentLists implements ListItems {
     private boolean displaced;
     private boolean anchored;
 
-    /** Of a whole text. */
+    /** For a full parse. */
     DocumentLists(Reading reading, HeapGuard guard) {
         this(reading, guard, ReadText.NONE, new ArrayDeque<>());
     }
 
-    /** @param leftOut what the text lacks; the lists get the items of {@code before} in its place */
+    /** @param leftOut ranges omitted from the text, to be filled with the items of {@code before} */
     DocumentLists(Reading reading, HeapGuard guard, ReadText before, Deque<ReadText.Run> leftOut) {
         this.reading = reading;
         this.guard = guard;
@@ -91,7 +91,7 @@ final class DocumentLists implements ListItems {
         items.take(item, path);
     }
 
-    /** Whether all that was left out belongs where it stood: its list has the next item exactly there. */
+    /** Whether every omitted range lined up with an item boundary of its list. */
     boolean isWhole() {
         return !displaced && leftOut.isEmpty();
     }
@@ -101,12 +101,11 @@ final class DocumentLists implements ListItems {
         anchored = true;
     }
 
-    /** Where the items of the lists that can be long begin in the whole text, if they mean the same in another one. */
+    /** The offsets of routes and consumers in the full text; empty if anchors prevent their reuse. */
     Map<String, int[]> starts() {
         return anchored ? Map.of() : Map.of("routes", routes.starts(), "consumers", consumers.starts());
     }
 
-    /** One list. */
     final class Items<T> {
         final List<T> items = new ArrayList<>();
         private final Function<Fields, @Nullable T> read;
@@ -116,7 +115,7 @@ final class DocumentLists implements ListItems {
         private int column;
         private int line;
 
-        /** @param read null: it has mistakes, and there is no stand-in */
+        /** @param read returns null for an invalid item that has no placeholder */
         Items(Function<Fields, @Nullable T> read) {
             this.read = read;
         }
@@ -138,7 +137,7 @@ final class DocumentLists implements ListItems {
         }
 
         private void begins(int offset, Position at) {
-            // In YAML, an item can take the place of another one only if it is indented as much.
+            // In YAML, one item can replace another only at the same indentation.
             column = column == 0 ? at.column() : column;
             regular &= at.column() == column || at.line() == line;
             line = at.line();

@@ -5,9 +5,9 @@ import io.weir.config.model.GatewayDocument;
 import io.weir.config.size.HeapGuard;
 import java.util.Locale;
 
-/** Reads a gateway document (YAML or JSON) and validates it; finds every mistake at once. Stateless, thread-safe. */
+/** Parses and validates a YAML or JSON configuration, reporting all errors at once. Stateless, thread-safe. */
 public final class DocumentReader {
-    /** Longer texts are refused: about 100,000 routes. */
+    /** Enough for about 100,000 routes. */
     public static final int MAX_CHARACTERS = 16 * 1024 * 1024;
 
     private static final String VERSION = "weir: 1, the version of the configuration format";
@@ -15,8 +15,8 @@ public final class DocumentReader {
     private DocumentReader() {}
 
     /**
-     * @param fileName what mistakes call the text; {@code .json} is read as JSON, anything else as what it looks like
-     * @throws io.weir.config.size.HeapFullException when the heap is too small for the document
+     * @param fileName used in errors; {@code .json} forces JSON, otherwise the format is detected
+     * @throws io.weir.config.size.HeapFullException if the heap is too small for the configuration
      */
     public static ParseResult read(String text, String fileName) {
         return read(text, fileName, HeapGuard.start());
@@ -56,7 +56,7 @@ public final class DocumentReader {
         Fields fields = Fields.of(reading, tree, Path.ROOT, "a mapping that begins with weir: 1");
         fields.required("weir", text -> Terms.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {
-            list.take(item, path); // those that did not come as they were read: an alias stands for the list
+            list.take(item, path); // not streamed, because the list is an alias
             return list;
         }));
         Defaults defaults = fields.child("defaults", "a mapping such as { authorize: deny }")

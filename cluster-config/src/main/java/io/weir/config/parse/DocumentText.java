@@ -20,14 +20,14 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * A document as text. It is kept as it was submitted; this turns a valid one into the other form (YAML, JSON), without its
- * comments. {@link DocumentReader} reads the same from both. Stateless, thread-safe.
+ * Converts valid configuration text between YAML and JSON, dropping comments. The stored text stays as submitted.
+ * {@link DocumentReader} gives the same result for both. Stateless, thread-safe.
  */
 public final class DocumentText {
-    /** In place of the hash of a password; no password has it. */
+    /** Replaces a password hash; matches no password. */
     public static final String HIDDEN = "hidden";
 
-    /** Before text, YAML is a tree of nodes that needs many times its memory. */
+    /** YAML is written in batches, because its node tree needs many times the memory of the text. */
     private static final int ITEMS_AT_ONCE = 100;
 
     private static final Pattern JSON_NUMBER = Pattern.compile("-?(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][+-]?[0-9]+)?");
@@ -35,10 +35,10 @@ public final class DocumentText {
 
     private DocumentText() {}
 
-    /** What a copy leaves out. */
+    /** Whether secrets are redacted. */
     public enum Secrets {
         SHOWN,
-        /** A password can be guessed from its hash, by whoever has that. */
+        /** Redacts password hashes, which allow offline guessing. */
         HIDDEN
     }
 
@@ -61,7 +61,7 @@ public final class DocumentText {
         return copy(text, secrets, new Json());
     }
 
-    /** In the form for people. */
+    /** In block style. */
     public static String yaml(String text, Secrets secrets) {
         return copy(text, secrets, new Block());
     }
@@ -113,7 +113,7 @@ public final class DocumentText {
         return new Tree.Mapping(mapping.at(), entries);
     }
 
-    /** Writes the items of lists as they come, and then the whole. */
+    /** Writes list items as they are parsed, then the enclosing document. */
     private interface Form {
         void item(String field, Tree item);
 
@@ -167,7 +167,7 @@ public final class DocumentText {
             }
         }
 
-        /** What only YAML takes for a number or a truth value ({@code 0x10}, {@code yes}) is a text wherever it is allowed. */
+        /** Numbers and booleans that exist only in YAML ({@code 0x10}, {@code yes}) are strings wherever they are valid. */
         private static void write(StringBuilder text, Tree.Scalar scalar) {
             String word = scalar.text();
             boolean plain =

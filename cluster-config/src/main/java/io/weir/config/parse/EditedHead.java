@@ -8,38 +8,38 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Whose fields are edited, and what of them the gateway has the say about: a field that is written by it may be replaced where that
- * makes sense, and is never there twice.
+ * The message whose headers are edited, with the restrictions on headers that the gateway manages. Some of those may be
+ * replaced; none may be duplicated.
  */
 public enum EditedHead {
-    /** What endpoints receive. */
+    /** The upstream request. */
     REQUEST,
-    /** What clients receive. */
+    /** The client response. */
     ANSWER,
-    /** What endpoints have answered, before the gateway says something of its own. */
+    /** The upstream response, before the gateway adds its own headers. */
     BACKENDS_ANSWER;
 
     static final String NAME = Terms.FIELD + " that may be edited";
     private static final Set<String> OF_THE_CLIENT = Set.of("x-forwarded-for", "x-forwarded-proto", "x-forwarded-host");
 
-    /** What policies may tell backends beside the gateway. */
+    /** Accepts header names that policies may add to upstream requests. */
     public static Optional<String> told(String text) {
         return Terms.field(text).filter(name -> REQUEST.refusal(How.ADD, name.toLowerCase(Locale.ROOT))
                 .isEmpty());
     }
 
-    /** What is done to a field. */
+    /** The kind of header edit. */
     enum How {
         SET,
         ADD,
         REMOVE,
-        /** Either name. */
+        /** Covers both the old and the new name. */
         RENAME
     }
 
     private record Refusal(String message, String expected) {}
 
-    /** Whether it may be done to the field; if not, that is noted. */
+    /** Whether the edit is allowed; reports an error if not. */
     boolean allows(How how, String name, Mistakes mistakes, Place place) {
         Optional<Refusal> refusal = refusal(how, name.toLowerCase(Locale.ROOT));
         refusal.ifPresent(why -> mistakes.add(place, why.message, why.expected));

@@ -9,14 +9,14 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Examples of an adaptation in a file of their own: a list in YAML or JSON, as they stand in a document. */
+/** A file of adaptation examples: a YAML or JSON list in the same format as in the configuration. */
 public final class ExampleFile {
     private static final int MAX = 1_000;
     private static final String SCHEME = "file:";
 
     private ExampleFile() {}
 
-    /** What is wrong with the file, or with the adaptation as far as its examples say; empty: all of them hold. */
+    /** Errors in the file and failing examples; empty if all pass. */
     public static List<Mistake> prove(Adaptation adaptation, String text, String fileName) {
         Mistakes mistakes = new Mistakes(fileName);
         try {
@@ -45,7 +45,7 @@ public final class ExampleFile {
         }
     }
 
-    /** Those of a document that was read from {@code document}: a line for each mistake. */
+    /** Checks the example files of a configuration read from {@code document}. Returns one line per error. */
     static List<String> lines(GatewayDocument parsed, java.nio.file.Path document) {
         List<String> lines = new ArrayList<>();
         for (Api api : parsed.apis()) {

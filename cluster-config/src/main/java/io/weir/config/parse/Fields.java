@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of one mapping. Every getter notes its field as known; {@link #end} reports all others. A mistake is
- * noted and a stand-in returned, so that reading goes on and finds the next one.
+ * Reads the fields of one mapping. Every getter marks its field as known; {@link #end} reports the rest. After an error
+ * a placeholder is returned, so that reading continues and finds further errors.
  */
 public final class Fields {
     private static final Set<String> SECRETS = Set.of("password", "sha256", "secret", "client-secret");
@@ -26,7 +26,7 @@ public final class Fields {
     private final Reading reading;
     private final Mapping mapping;
     private final Path path;
-    /** In the order in which they were asked for, each once. */
+    /** In lookup order. */
     private final Set<String> known = new LinkedHashSet<>();
 
     private final List<String> later = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class Fields {
         this.path = path;
     }
 
-    /** Of {@code tree}; anything but a mapping is a mistake, read on as an empty one. */
+    /** Anything but a mapping is reported and then treated as an empty mapping. */
     static Fields of(Reading reading, Tree tree, Path path, String expected) {
         if (tree instanceof Mapping mapping) {
             return new Fields(reading, mapping, path);
@@ -76,7 +76,7 @@ public final class Fields {
         return mapping.entries().get(earlierNames.getOrDefault(field, field));
     }
 
-    /** Named as it is written. */
+    /** The field's path, using the name as written. */
     private Path at(String field) {
         return path.field(earlierNames.getOrDefault(field, field));
     }
@@ -85,7 +85,7 @@ public final class Fields {
         return new Place(mapping.at(), path);
     }
 
-    /** Of the field's value, or of the mapping if there is none. */
+    /** The location of the field's value, or of the mapping if the field is absent. */
     public Place place(String field) {
         Entry entry = entry(field);
         return new Place(entry == null ? mapping.at() : entry.value().at(), at(field));
@@ -96,7 +96,7 @@ public final class Fields {
         return entry(field) != null;
     }
 
-    /** A mapping without any field, not something that is none. */
+    /** True for an empty mapping, false for a value that is not a mapping. */
     public boolean isEmpty() {
         return !broken && mapping.entries().isEmpty();
     }
@@ -105,7 +105,7 @@ public final class Fields {
         reading.mistakes().add(place(field), message, expected);
     }
 
-    /** The field's value, or null if it is not there (or empty, which is a mistake). */
+    /** The field's value, or null if it is absent or empty. An empty value is reported. */
     @Nullable
     public Tree tree(String field) {
         known.add(field);
@@ -120,7 +120,7 @@ public final class Fields {
         return entry.value();
     }
 
-    /** The field's value whatever it is, nothing ({@code null}) too; null if there is no such field. */
+    /** The field's value, including an explicit {@code null} node; null if the field is absent. */
     @Nullable
     public Tree json(String field) {
         known.add(field);
@@ -128,7 +128,7 @@ public final class Fields {
         return entry == null ? null : entry.value();
     }
 
-    /** One word, read by {@code parse} (empty: not what was expected). */
+    /** A scalar converted by {@code parse}, which returns empty for invalid input. */
     public <T> Optional<T> value(String field, Function<String, Optional<T>> parse, String expected) {
         Tree tree = tree(field);
         if (tree == null) {
@@ -144,12 +144,12 @@ public final class Fields {
         return Optional.empty();
     }
 
-    /** Where a secret stands in place of its hash, or of where it is, mistakes do not show it: they go into logs. */
+    /** A secret may be written by accident in place of its hash or reference. Errors are logged, so they must not echo it. */
     private static boolean mayBeSecret(String field, String expected) {
         return SECRETS.contains(field) || field.equals("key") && expected.equals(Terms.SECRET);
     }
 
-    /** As {@link #value}, but it must be there. */
+    /** Like {@link #value}, but reports a missing field. */
     public <T> T required(String field, Function<String, Optional<T>> parse, String expected, T standIn) {
         if (!has(field)) {
             missing(field, expected);
@@ -186,12 +186,12 @@ public final class Fields {
         return items;
     }
 
-    /** Whether {@code field} is a list without anything in it, which where at least one is needed is a slip. */
+    /** Whether {@code field} is an empty list. */
     public boolean isEmptyList(String field) {
         return tree(field) instanceof Sequence list && list.items().isEmpty();
     }
 
-    /** A list of single words, each read by {@code parse}; what cannot be read is left out. */
+    /** A list of scalars converted by {@code parse}; invalid ones are omitted. */
     public <T> List<T> words(String field, String expected, Function<String, Optional<T>> parse) {
         List<T> words = new ArrayList<>();
         items(field, expected, (item, at) -> {
@@ -206,14 +206,14 @@ public final class Fields {
         return words;
     }
 
-    /** One word, or a list of them. */
+    /** A scalar or a list of scalars. */
     public <T> List<T> oneOrMore(String field, String expected, Function<String, Optional<T>> parse) {
         return tree(field) instanceof Sequence
                 ? words(field, expected, parse)
                 : value(field, parse, expected).map(List::of).orElse(List.of());
     }
 
-    /** Entries of the mapping under {@code field} whose values are words, in order. */
+    /** Visits the scalar entries of the mapping under {@code field}, in order. */
     public void pairs(String field, String expected, PairReader read) {
         Tree tree = tree(field);
         if (tree == null) {
@@ -233,13 +233,13 @@ public final class Fields {
         });
     }
 
-    /** Fields that a later Weir will have: refused with that reason. */
+    /** Marks fields as reserved for a future version; they are rejected with that reason. */
     public Fields later(String... names) {
         later.addAll(List.of(names));
         return this;
     }
 
-    /** Reports every field that nobody asked for. */
+    /** Reports all unknown fields. */
     public void end() {
         reading.observer().read(path, known);
         mapping.entries().forEach((name, entry) -> {

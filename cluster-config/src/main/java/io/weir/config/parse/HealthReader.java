@@ -76,7 +76,7 @@ final class HealthReader {
         return active;
     }
 
-    /** A literal path, with a query if one is wanted. */
+    /** A literal path with an optional query. */
     private static Optional<String> probePath(String text) {
         int query = text.indexOf('?');
         boolean path =
@@ -103,14 +103,14 @@ final class HealthReader {
         return passive;
     }
 
-    /** Reads {@code health.active.grpc}, and how it is written. */
+    /** Reads {@code health.active.grpc}. */
     private static final class GrpcProbeReader {
         private static final String SERVICE = "the full name of a service, e.g. demo.Greeter";
         private static final int MAX_LENGTH = 200;
 
         private GrpcProbeReader() {}
 
-        /** The service that is asked about; empty when there is no such probe. */
+        /** The service to check; empty if there is no gRPC probe. */
         static Optional<String> read(Fields active) {
             return active.child("grpc", "a mapping such as { service: demo.Greeter }, or {} for the whole server")
                     .map(fields -> {

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** JSON to {@link Tree}, by the streaming parser, which knows where each token stands. */
+/** Parses JSON into a {@link Tree}, using the streaming parser for token positions. */
 final class JsonTree {
     private static final int MAX_DEPTH = 50;
     private static final JsonFactory FACTORY = JsonFactory.builder()
@@ -38,7 +38,7 @@ final class JsonTree {
         return read(text, mistakes, ListItems.NONE);
     }
 
-    /** @param lists takes the items of lists that are fields of the document itself */
+    /** @param lists receives the items of top-level lists */
     static Tree read(String text, Mistakes mistakes, ListItems lists) throws SyntaxException {
         try (JsonParser parser = FACTORY.createParser(text)) {
             JsonTree reader = new JsonTree(parser, mistakes, lists);
@@ -107,7 +107,7 @@ final class JsonTree {
         return new Tree.Mapping(at, entries);
     }
 
-    /** Hands out the items of a list. */
+    /** Streams the items of a list. */
     private Tree items(String key, Path path) throws IOException {
         Position at = here();
         for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Parts of a document that are JSON values of their own (a JSON Schema, say), however they are written. Words that YAML takes
- * for something that JSON has not ({@code yes}, {@code 0x10}, {@code 12:30}) are mistakes: quoted, they are texts.
+ * Reads JSON values embedded in the configuration, such as a JSON Schema. YAML scalars without a JSON equivalent
+ * ({@code yes}, {@code 0x10}, {@code 12:30}) are errors unless quoted.
  */
 public final class JsonValues {
     private static final Pattern NUMBER =
@@ -44,7 +44,7 @@ public final class JsonValues {
         }
     }
 
-    /** The texts in what {@link #text} wrote, names of members not among them. */
+    /** The string values in the output of {@link #text}, excluding member names. */
     public static List<String> texts(String json) {
         List<String> texts = new ArrayList<>();
         try {

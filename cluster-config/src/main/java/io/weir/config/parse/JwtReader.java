@@ -74,7 +74,7 @@ final class JwtReader {
         return kept.or(() -> WebAddresses.secure(text).map(uri -> new TokenKeys.Published(uri, trust)));
     }
 
-    /** Public keys and shared secrets have algorithms of their own: naming the others is a mistake. */
+    /** The algorithms must match the key type: public key or shared secret. */
     private static List<String> algorithms(Fields fields, TokenKeys keys) {
         Set<String> suitable = keys instanceof TokenKeys.Shared ? SECRET : PUBLIC;
         String expected =
@@ -118,7 +118,7 @@ final class JwtReader {
         return header.or(() -> cookie).or(() -> query);
     }
 
-    /** The fields that introspection and logins have as well. */
+    /** Reads the fields shared with introspection and OIDC. */
     static ClaimMapping mapping(Fields fields) {
         ClaimMapping usual = ClaimMapping.DEFAULT;
         Optional<Fields> consumer = fields.child("consumer", "{ claim: NAME, required: true }");

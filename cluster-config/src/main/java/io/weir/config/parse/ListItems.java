@@ -1,11 +1,11 @@
 package io.weir.config.parse;
 
 /**
- * Takes the items of the lists of a document one by one while its text is read: a tree of the whole text would need several times the
- * memory of what it means.
+ * Receives the items of top-level lists one by one during parsing. A tree of the whole text would need several times
+ * the memory of the model.
  */
 interface ListItems {
-    /** Takes none: the tree has them all. */
+    /** Streams nothing; all items stay in the tree. */
     ListItems NONE = new ListItems() {
         @Override
         public boolean takes(String field) {
@@ -18,10 +18,10 @@ interface ListItems {
         }
     };
 
-    /** The text has an anchor: what it means in one place depends on another one. */
+    /** Signals a YAML anchor, which makes one part of the text depend on another. */
     default void anchor() {}
 
-    /** Whether the items of the list under {@code field} come here; the tree then has an empty list in their place. */
+    /** Whether the list under {@code field} is streamed. The tree then has an empty list in its place. */
     boolean takes(String field);
 
     /**

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads a listener's {@code tcp}, and how it is written. */
+/** Reads a listener's {@code tcp}. */
 final class ListenerTcpReader {
     private static final String TCP = "a mapping such as { to: database }";
     private static final String SNI = "a mapping such as { \"db.example.com\": database }";
@@ -50,7 +50,7 @@ final class ListenerTcpReader {
         return byName;
     }
 
-    /** What only HTTP has. */
+    /** Rejects HTTP-only settings. */
     static void refuseHttp(Fields listener, Optional<Fields> limits, Optional<Fields> timeouts) {
         limits.ifPresent(fields -> noMeaning(fields, "head", "fields", "body", "streams"));
         timeouts.ifPresent(fields -> noMeaning(fields, "idle", "body"));
@@ -71,7 +71,7 @@ final class ListenerTcpReader {
         }
     }
 
-    /** TLS ends here, and what is in it is none of ours: no protocol is agreed on. */
+    /** TLS is terminated, but the payload is opaque, so ALPN is disabled. */
     static ListenerTls tls(Fields fields) {
         ListenerTls tls = ListenerTlsReader.read(fields);
         noMeaning(fields, "protocols");

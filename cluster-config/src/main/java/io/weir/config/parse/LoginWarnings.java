@@ -17,16 +17,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Logins that could never end, because another route answers where they come back, or another login takes their cookie. */
+/**
+ * Warns about OIDC logins that cannot complete, because another route handles the callback or another login uses the
+ * same cookie.
+ */
 final class LoginWarnings {
     private static final String EVERY_HOST = "";
-    /** Of each policy; a document may have ten thousand. */
+    /** Per policy; a configuration may have ten thousand hosts. */
     private static final int MAX_HOSTS = 100;
 
     private record Taker(String name, String path, List<String> policies) {}
 
     private record Login(String policy, Credential.Oidc oidc) {
-        /** What seals its cookies. */
+        /** Issuer and client id determine how cookies are sealed. */
         boolean isSameClient(Credential.Oidc other) {
             return oidc.issuer().equals(other.issuer()) && oidc.clientId().equals(other.clientId());
         }
@@ -60,7 +63,7 @@ final class LoginWarnings {
         return warnings.found;
     }
 
-    /** Conditions beyond host and path are hardly for a browser that comes back. */
+    /** Routes with conditions beyond host and path are unlikely to match a callback. */
     private void add(Route route) {
         Match match = route.match();
         boolean takesBrowsers = (match.methods().isEmpty() || match.methods().contains("GET"))
@@ -105,7 +108,7 @@ final class LoginWarnings {
         }
     }
 
-    /** Where the policy is used, and by whom first. */
+    /** The hosts where the policy is used, each with its first route. */
     private Map<String, Taker> hosts(String policy) {
         Map<String, Taker> hosts = new LinkedHashMap<>();
         takers.forEach((host, those) -> those.stream()
@@ -123,7 +126,7 @@ final class LoginWarnings {
                         && sharesCookieName(login, other));
     }
 
-    /** By host first, from the exact one to every host; then by path, as requests are routed. */
+    /** Matches as the router does: by host, from exact to catch-all, then by path. */
     private Optional<Taker> taker(String host, String path) {
         Set<String> names = new LinkedHashSet<>(List.of(host));
         for (int dot = host.indexOf('.'); dot >= 0; dot = host.indexOf('.', dot + 1)) {
@@ -153,7 +156,7 @@ final class LoginWarnings {
         return true;
     }
 
-    /** Of two patterns that take a path the greater text is the more definite one: segment by segment. */
+    /** A sort key by segment: of two matching patterns, the more specific has the greater key. */
     private static String definite(String pattern) {
         StringBuilder order = new StringBuilder();
         for (String segment : pattern.substring(1).split("/", -1)) {

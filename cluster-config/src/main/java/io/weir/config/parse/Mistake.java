@@ -1,17 +1,17 @@
 package io.weir.config.parse;
 
 /**
- * Something wrong in a document.
+ * An error in a configuration.
  *
- * @param file the name the text came under, e.g. {@code weir.yaml}
- * @param line from 1
- * @param column from 1
- * @param path the field, e.g. {@code upstreams[2].timeouts.connect}; empty for the document itself
- * @param message what is wrong
- * @param expected what would be right; may be empty
+ * @param file the source name, e.g. {@code weir.yaml}
+ * @param line 1-based
+ * @param column 1-based
+ * @param path the field, e.g. {@code upstreams[2].timeouts.connect}; empty for the root
+ * @param message the problem
+ * @param expected describes valid values; may be empty
  */
 public record Mistake(String file, int line, int column, String path, String message, String expected) {
-    /** Passwords in URLs are not kept. */
+    /** Redacts passwords in URLs. */
     public Mistake {
         message = WebAddresses.withoutUser(message);
     }

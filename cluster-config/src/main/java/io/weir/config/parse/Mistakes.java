@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Collects every mistake of one document. */
+/** Collects the errors of one configuration. */
 public final class Mistakes {
-    /** More than anybody reads; a document of a million mistakes must not make an answer of a million lines. */
+    /** Bounds the size of the error response. */
     private static final int MAX = 1_000;
 
     private final String file;
@@ -26,7 +26,7 @@ public final class Mistakes {
         }
     }
 
-    /** No more will be kept: looking for more is in vain. */
+    /** Whether the limit is reached, so that further errors are discarded. */
     boolean full() {
         return found.size() >= MAX;
     }

@@ -8,17 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/**
- * Files and folders that an operator names. Messages say which it is and why it cannot be used: the JDK's own often are only a
- * path.
- */
+/** Reads operator-configured files and explains I/O failures. The JDK's own messages are often just a path. */
 public final class NamedFiles {
     private NamedFiles() {}
 
     /**
-     * What the file holds.
+     * Reads the file.
      *
-     * @param setting that names it
+     * @param setting the setting that names it
      * @throws IOException naming the setting, the file and the reason
      */
     public static String text(String setting, Path file) throws IOException {
@@ -29,7 +26,7 @@ public final class NamedFiles {
         }
     }
 
-    /** @param failure what reading {@code file} threw */
+    /** @param failure thrown while reading {@code file} */
     public static String unreadable(Path file, IOException failure) {
         if (Files.isDirectory(file)) {
             return file + " is a folder, not a file";
@@ -40,7 +37,7 @@ public final class NamedFiles {
         return other(file, failure, "read");
     }
 
-    /** @param failure what making {@code folder}, or writing in it, threw */
+    /** @param failure thrown while creating or writing to {@code folder} */
     public static String unwritable(Path folder, IOException failure) {
         Path there = folder.toAbsolutePath();
         while (there != null && !Files.exists(there)) {
@@ -64,7 +61,7 @@ public final class NamedFiles {
                 + (reason == null ? failure.getClass().getSimpleName() : reason);
     }
 
-    /** The name, or the number where the system has no name for it, as in containers with a random user. */
+    /** The user name, or the numeric id if it has none, as in containers with a random user. */
     private static String user() {
         String name = System.getProperty("user.name", "?");
         if (!name.equals("?")) {

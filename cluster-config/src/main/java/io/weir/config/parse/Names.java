@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Which names a document declares and which it refers to. */
+/** Tracks the names that a configuration declares and references. */
 final class Names {
     enum Kind {
         LISTENER,
@@ -34,7 +34,7 @@ final class Names {
         this.mistakes = mistakes;
     }
 
-    /** Reads the field {@code name} and declares it; an empty stand-in when it is missing. */
+    /** Reads and declares the {@code name} field; returns an empty string if it is missing. */
     String declare(Kind kind, Fields fields) {
         String name = fields.required("name", Terms::name, Terms.NAME, "");
         if (name.isEmpty()) {
@@ -66,14 +66,14 @@ final class Names {
         }
     }
 
-    /** One object for all equal ones: a hundred thousand routes refer to the same few policies and upstreams. */
-    @SuppressWarnings("unchecked") // what is equal to a list of names or an action is one
+    /** Interns the value: a hundred thousand routes may refer to the same few policies and upstreams. */
+    @SuppressWarnings("unchecked") // equal values have the same type
     <T> T once(T value) {
         T first = (T) once.putIfAbsent(value, value);
         return first == null ? value : first;
     }
 
-    /** Reports every reference to something that is not there. */
+    /** Reports all unresolved references. */
     void check() {
         for (Use use : uses) {
             Map<String, Place> names = declared.getOrDefault(use.kind, Map.of());

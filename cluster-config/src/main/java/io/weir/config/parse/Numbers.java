@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Reads fields that are quantities within bounds. */
+/** Reads numeric fields with range checks. */
 public final class Numbers {
     private Numbers() {}
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Reads and writes {@code oidc} of a policy. */
+/** Reads a policy's {@code oidc}. */
 final class OidcReader {
     private static final String LOGIN = "/.weir/oidc/login";
     private static final String CALLBACK = "/.weir/oidc/callback";
@@ -105,7 +105,7 @@ final class OidcReader {
                 "a scope, e.g. email",
                 text -> SCOPES.matcher(text).matches() ? Optional.of(text) : Optional.empty()));
         if (!scopes.contains(OPENID)) {
-            // Without it there is no login (OpenID Connect Core §3.1.2.1).
+            // Required by OpenID Connect Core §3.1.2.1.
             scopes.add(0, OPENID);
         }
         return scopes;

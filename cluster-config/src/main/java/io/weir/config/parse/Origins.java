@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Origins as browsers send them (RFC 6454 §6.2), and patterns with one label left open. */
+/** Serialized origins (RFC 6454 §6.2) and patterns with one wildcard label. */
 final class Origins {
     static final String ORIGIN =
             "an origin as browsers send it: https://app.example.com, without path or default port; or with "
@@ -27,7 +27,7 @@ final class Origins {
         return port == null || isGoodPort(matcher.group(1), port.substring(1)) ? Optional.of(origin) : Optional.empty();
     }
 
-    /** {@code *.com} is nobody's. */
+    /** Detects wildcards over a whole top-level domain, such as {@code *.com}. */
     private static boolean isTooWide(String host) {
         return host.startsWith("*.") && host.indexOf('.', 2) < 0 && !host.equals("*.localhost");
     }

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A valid document, or everything that is wrong with it: exactly one of the two.
+ * Either a valid configuration or all its errors.
  *
- * @param policies where each policy of a valid document is declared, by its name
+ * @param policies the position of each policy in a valid configuration, by name
  */
 public record ParseResult(Optional<GatewayDocument> document, List<Mistake> mistakes, Map<String, Position> policies) {
     public ParseResult {
@@ -25,7 +25,7 @@ public record ParseResult(Optional<GatewayDocument> document, List<Mistake> mist
         return of(document, Map.of());
     }
 
-    /** The same with what {@code change} makes of a valid document. */
+    /** Applies {@code change} to the configuration, if valid. */
     ParseResult with(UnaryOperator<GatewayDocument> change) {
         return new ParseResult(document.map(change), mistakes, policies);
     }
@@ -34,7 +34,7 @@ public record ParseResult(Optional<GatewayDocument> document, List<Mistake> mist
         return new ParseResult(Optional.empty(), mistakes, Map.of());
     }
 
-    /** @throws IllegalArgumentException naming the mistakes, when there are any */
+    /** @throws IllegalArgumentException listing the errors, if any */
     public GatewayDocument orThrow() {
         return document.orElseThrow(() -> new IllegalArgumentException(
                 String.join("\n", mistakes.stream().map(Mistake::toString).toList())));

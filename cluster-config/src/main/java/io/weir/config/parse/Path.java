@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import org.jspecify.annotations.Nullable;
 
-/** A field's path, e.g. {@code upstreams[2].timeouts.connect}; spelled out only when a mistake needs it. */
+/** A field's path, e.g. {@code upstreams[2].timeouts.connect}. Formatted only when an error needs it. */
 public final class Path {
     static final Path ROOT = new Path(null, "", -1);
 

@@ -7,11 +7,11 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads and writes {@code paths} of {@code defaults} and upstreams. */
+/** Reads {@code paths} of {@code defaults} and upstreams. */
 final class PathHandlingReader {
     private PathHandlingReader() {}
 
-    /** The two words of one field. */
+    /** The two allowed values of a field. */
     private record Words(String same, String distinct) {
         static Words of(Aspect aspect) {
             return switch (aspect) {

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The path of a match: {@code /exact}, {@code /prefix/**}, {@code /orders/{id}}.
+ * A route's path pattern: {@code /exact}, {@code /prefix/**}, {@code /orders/{id}}.
  *
  * @param text as written
- * @param literal what stands before the first parameter or {@code /**}
+ * @param literal the prefix before the first parameter or {@code /**}
  * @param parameters names in order
  */
 record PathPattern(String text, String literal, Set<String> parameters) {
@@ -27,7 +27,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
         return PARAMETER.matcher(text).matches() ? Optional.of(text) : Optional.empty();
     }
 
-    /** Empty: what is wrong with it is in {@link #reason}. */
+    /** Empty if invalid; see {@link #reason}. */
     static Optional<PathPattern> of(String text) {
         if (!reason(text).isEmpty()) {
             return Optional.empty();
@@ -110,12 +110,12 @@ record PathPattern(String text, String literal, Set<String> parameters) {
         return HEX.indexOf(text.charAt(at)) >= 0;
     }
 
-    /** Whether something may follow it. */
+    /** Whether it matches any suffix. */
     boolean isOpen() {
         return text.endsWith("/**");
     }
 
-    /** Whether every matching path begins with {@code prefix}, at the border of a segment. */
+    /** Whether every matching path starts with {@code prefix}, ending at a segment boundary. */
     boolean beginsWith(String prefix) {
         String bare = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
         return literal.equals(bare) || literal.startsWith(bare + "/");

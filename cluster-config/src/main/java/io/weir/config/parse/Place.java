@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
-/** Where something stands: for people (position) and for programs (path). */
+/** A location in the configuration: text position and field path. */
 public record Place(Position at, Path path) {
-    /** Of what was read before, from another text: a mistake there is found again by reading the whole text. */
+    /** For items reused from an earlier text. An error there is located by a full parse. */
     static final Place NOWHERE = new Place(Position.START, Path.ROOT);
 }

@@ -38,14 +38,14 @@ public record PolicyKind<P extends Policy>(
         Predicate<P> needsConsumer,
         BiConsumer<P, RouteCheck> routeCheck,
         Set<Rule> rules) {
-    /** What holds for a kind on each route. */
+    /** Per-route constraints of a kind. */
     public enum Rule {
         /** Rejects requests: a route with it is stricter than one without it. */
         GUARDS,
         ONCE_PER_ROUTE,
-        /** Not where the gateway responds by itself. */
+        /** Not allowed on routes where the gateway responds itself. */
         NEEDS_UPSTREAM,
-        /** Not beside {@code grpc-web} and {@code transcode}. */
+        /** Cannot be combined with {@code grpc-web} or {@code transcode}. */
         NOT_WITH_GRPC,
         /** Calls the backend with gRPC, which needs HTTP/2. */
         CALLS_GRPC,
@@ -190,7 +190,7 @@ public record PolicyKind<P extends Policy>(
         return Registry.PROVIDERS;
     }
 
-    /** @param example what is expected in place of something that is no mapping */
+    /** @param example shown in the error if the value is not a mapping */
     public static <P extends Policy> PolicyKind<P> of(
             String word, Class<P> type, String example, BiFunction<String, Fields, P> reader, Rule... rules) {
         return new PolicyKind<>(

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicyReader {
     private PolicyReader() {}
 
-    /** Null when it is none. */
+    /** Null if it is not a valid policy. */
     static @Nullable Policy read(Fields fields) {
         String name = fields.reading().names().declare(Names.Kind.POLICY, fields);
         List<Optional<? extends Policy>> read = PolicyKind.all().stream()

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-/** A place in a text; both count from 1. */
+/** A 1-based position in a text. */
 record Position(int line, int column) {
     static final Position START = new Position(1, 1);
 }

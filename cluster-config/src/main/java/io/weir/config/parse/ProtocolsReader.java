@@ -5,11 +5,11 @@ import io.weir.config.model.ListenerTls;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the protocols that a listener speaks. */
+/** Reads a listener's protocols. */
 final class ProtocolsReader {
     private ProtocolsReader() {}
 
-    /** Those of a listener without TLS. */
+    /** The protocols of a plaintext listener. */
     static List<String> plain(Fields listener) {
         if (listener.has("tls") && listener.has("protocols")) {
             listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
@@ -17,7 +17,7 @@ final class ProtocolsReader {
         return read(listener, Listener.PROTOCOLS, Listener.USUAL_PROTOCOLS);
     }
 
-    /** Those that are offered by ALPN. */
+    /** The protocols offered by ALPN. */
     static List<String> tls(Fields tls) {
         return read(tls, ListenerTls.PROTOCOLS, ListenerTls.PROTOCOLS);
     }

@@ -5,7 +5,7 @@ import io.weir.config.model.Health;
 import io.weir.config.model.ProxyProtocol;
 import java.util.Optional;
 
-/** Reads {@code proxy-protocol} of listeners, which take headers, and of upstreams, which are sent them. */
+/** Reads {@code proxy-protocol} of listeners (accepting) and upstreams (sending). */
 final class ProxyProtocolReader {
     static final String FIELD = "proxy-protocol";
 
@@ -13,7 +13,7 @@ final class ProxyProtocolReader {
 
     private ProxyProtocolReader() {}
 
-    /** Headers of strangers would make anybody anyone. */
+    /** Requires trusted peers, since anyone else could spoof client addresses. */
     static boolean accepts(Fields listener) {
         boolean accepts = listener.value(FIELD, text -> Optional.of(text).filter(ACCEPT::equals), ACCEPT)
                 .isPresent();

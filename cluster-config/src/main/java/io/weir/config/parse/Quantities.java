@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The document's quantities, for node settings, which write them alike. */
+/** Exposes the configuration's value parsers to node settings, which use the same syntax. */
 public final class Quantities {
     private Quantities() {}
 
@@ -19,18 +19,18 @@ public final class Quantities {
         return Units.size(text);
     }
 
-    /** {@code host:port} or {@code [IPv6]:port}; port 0 is one. */
+    /** {@code host:port} or {@code [IPv6]:port}; port 0 is allowed. */
     public static Optional<HostPort> hostPort(String text) {
         return Terms.hostPort(text, 0);
     }
 
-    /** A host or an address; IPv6 with or without brackets. Answers it without them. */
+    /** A host or an address. Brackets around IPv6 are optional and removed. */
     public static Optional<String> host(String text) {
         String bracketed = text.indexOf(':') >= 0 && !text.startsWith("[") ? "[" + text + "]" : text;
         return Terms.hostPort(bracketed + ":0", 0).map(HostPort::host);
     }
 
-    /** What names may look like. */
+    /** A resource name. */
     public static Optional<String> name(String text) {
         return Terms.name(text);
     }

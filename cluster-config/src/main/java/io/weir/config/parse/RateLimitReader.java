@@ -49,7 +49,7 @@ final class RateLimitReader {
         return plans;
     }
 
-    /** What a bucket holds when the document does not say: the tokens of one second, at least one. */
+    /** One second's worth of tokens, at least one. */
     static long defaultBurst(double ratePerSecond) {
         return Math.max(1, (long) Math.ceil(ratePerSecond));
     }

@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The text that was read last, and what was read from it. A text that follows it mostly differs in one place: the items
- * of long lists before and after that place need not be read again.
+ * The last parsed text and its result. The next text usually differs in one place, so list items before and after it
+ * can be reused.
  *
- * @param starts where each item of a list begins in the text, in characters
+ * @param starts the character offset of each list item
  */
 record ReadText(String text, GatewayDocument document, Map<String, int[]> starts) {
     private static final int BLOCK = 1024;
     static final ReadText NONE = new ReadText("", GatewayDocument.EMPTY, Map.of());
 
     /**
-     * Items that stand in both texts and were left out of the later one.
+     * A run of unchanged items omitted from the new text.
      *
-     * @param at where the item that follows them begins in the shortened text
-     * @param length characters that were left out
-     * @param from the first of them, counted from 0 in the earlier document
-     * @param shift how far they moved from the earlier text to the later one
+     * @param at the offset of the following item in the shortened text
+     * @param length the number of characters omitted
+     * @param from the 0-based index of the first item in the old configuration
+     * @param shift the change in offset from the old text to the new
      */
     record Run(String field, int at, int length, int from, int to, int shift) {}
 
@@ -32,8 +32,8 @@ record ReadText(String text, GatewayDocument document, Map<String, int[]> starts
     record Shortened(String text, Deque<Run> runs) {}
 
     /**
-     * Leaves unchanged items out of {@code next}. The last item of a list always stays, since nobody knows where it ends, and so does the
-     * first one after the change, which shows whether that changes what follows.
+     * Omits unchanged items from {@code next}. Keeps the last item of each list, whose end is unknown, and the first
+     * item after the change, which shows whether the change affects the rest.
      */
     Shortened shorten(String next) {
         int prefix = commonStart(next);

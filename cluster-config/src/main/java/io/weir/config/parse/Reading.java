@@ -3,9 +3,9 @@ package io.weir.config.parse;
 import java.util.Set;
 
 /**
- * What the readers of one document share.
+ * State shared by the readers of one configuration.
  *
- * @param observer learns which fields the readers look for
+ * @param observer is notified of field lookups
  */
 record Reading(Mistakes mistakes, Names names, CrossChecks checks, Observer observer) {
     static Reading of(String fileName) {
@@ -28,7 +28,7 @@ record Reading(Mistakes mistakes, Names names, CrossChecks checks, Observer obse
             public void read(Path mapping, Set<String> known) {}
         };
 
-        /** A reader has asked whether the mapping has the field. */
+        /** Called when a reader tests for a field. */
         void asked(Path mapping, String field);
 
         void renamed(Path mapping, String earlier, String now);

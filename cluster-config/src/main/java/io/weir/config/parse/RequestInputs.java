@@ -13,16 +13,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What the rules of a route read of a request's headers and query, for every policy that can change the request or its response. A
- * cache tells responses apart by all of it: a rule can turn a header into something else, of which no {@code Vary} can tell.
+ * The request headers and query parameters read by a route's transforming policies. All of them are part of the cache
+ * key, because a rule can move a header to where {@code Vary} cannot cover it.
  *
- * @param headers in lower case
- * @param query names of parameters
+ * @param headers lower-case names
+ * @param query parameter names
  */
 public record RequestInputs(Set<String> headers, Set<String> query) {
     /**
-     * @param policies of the route, and of the version that an adaptation ends with
-     * @param adaptations of the route's version, from the client's to the backend's
+     * @param policies of the route and of the last version in its adaptation chain
+     * @param adaptations from the client's version to the backend's
      */
     public static RequestInputs of(Collection<? extends Policy> policies, List<Adaptation> adaptations) {
         Set<String> headers = new TreeSet<>();

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads {@code request-limits}, and how they are written. */
+/** Reads {@code request-limits}. */
 final class RequestLimitsReader {
     private static final String TYPE =
             "a media type without parameters: application/json, text/* or application/*+json";

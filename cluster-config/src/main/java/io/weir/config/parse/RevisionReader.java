@@ -6,8 +6,8 @@ import io.weir.config.size.HeapGuard;
 import java.util.Optional;
 
 /**
- * Reads the documents that follow one another on a node. One that is a changed copy of the last one takes a fraction of the time and of
- * the memory: what stands in both is not read again. Thread-safe.
+ * Parses a node's successive configurations incrementally. Unchanged items are reused, which saves most of the time and
+ * memory. Thread-safe.
  */
 public final class RevisionReader {
     /** Shorter texts are read as a whole, which takes a few milliseconds. */
@@ -24,10 +24,7 @@ public final class RevisionReader {
         this.minLength = minLength;
     }
 
-    /**
-     * As {@link DocumentReader#read}, but a valid document shares what it can with {@code live}, and it is not known where its policies are
-     * declared.
-     */
+    /** Like {@link DocumentReader#read}, but shares unchanged items with {@code live} and omits policy positions. */
     public ParseResult read(String text, String fileName, GatewayDocument live) {
         if (text.length() < minLength || text.length() > DocumentReader.MAX_CHARACTERS || !hasPlainOffsets(text)) {
             return DocumentReader.read(text, fileName).with(document -> SharedItems.of(live, document));
@@ -39,7 +36,7 @@ public final class RevisionReader {
             last = changed.get();
             return ParseResult.of(last.document());
         }
-        last = ReadText.NONE; // to have its memory
+        last = ReadText.NONE; // frees its memory
         Reading reading = Reading.of(fileName);
         DocumentLists lists = new DocumentLists(reading, HeapGuard.start());
         ParseResult result =
@@ -48,7 +45,7 @@ public final class RevisionReader {
         return result;
     }
 
-    /** Empty: it has to be read as a whole, which also tells what is wrong with it. */
+    /** Empty if a full parse is needed, which also locates any errors. */
     private static Optional<ReadText> change(ReadText before, String text, String fileName, GatewayDocument live) {
         ReadText.Shortened shortened = before.shorten(text);
         Reading reading = Reading.of(fileName);
@@ -59,7 +56,7 @@ public final class RevisionReader {
                 .map(document -> new ReadText(text, SharedItems.of(live, document), lists.starts()));
     }
 
-    /** Parsers of YAML count code points, and a directive changes the meaning of the whole text. */
+    /** YAML parsers count code points, and a directive changes the meaning of the whole text. */
     private static boolean hasPlainOffsets(String text) {
         return text.codePointCount(0, text.length()) == text.length() && !text.startsWith("%") && !text.contains("\n%");
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Whether what a rewrite asks for can be there on the route, or version of an api, that has it. */
+/** Checks that the variables of a rewrite are available on its route or API version. */
 final class RewriteChecks {
     private final Mistakes mistakes;
     private final List<? extends Policy> policies;
@@ -51,7 +51,7 @@ final class RewriteChecks {
         variables(rewrite);
     }
 
-    /** Whether the exchange has what the policy's templates name. */
+    /** Checks that the policy's template variables are available. */
     void variables(Policy policy) {
         String owner = "\"" + policy.name() + "\"";
         policy.variables().forEach(variable -> known(owner, variable));

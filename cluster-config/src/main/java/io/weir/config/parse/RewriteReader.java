@@ -64,7 +64,7 @@ public final class RewriteReader {
                 });
     }
 
-    /** Why it is no path to ask for; empty when it is. */
+    /** The reason why the path is invalid; empty if it is valid. */
     private static String reason(Template path) {
         String text = TemplateEditsReader.filled(path, otherwise -> "");
         if (text.chars().anyMatch(c -> c == '{' || c == '}' || c == '*')) {
@@ -74,7 +74,7 @@ public final class RewriteReader {
         return goesOnWell ? PathPattern.reason(text) : "has a default for {path.**} that is not a path";
     }
 
-    /** What stands for more than a segment is not encoded when it is filled in. */
+    /** Variables that span several segments are not encoded when expanded. */
     private static boolean goesOnWell(Template.Part part) {
         return !(part instanceof Template.Filled filled)
                 || filled.variable().kind() != Variable.Kind.PATH_REST
@@ -127,7 +127,7 @@ public final class RewriteReader {
         return Terms.integer(text, 200, 599).map(status -> new Statuses(status, status));
     }
 
-    /** A part of something, or that it has not changed, only its backend can say. */
+    /** Excludes 206 and 304, which only the backend can produce. */
     private static Optional<Integer> status(String text) {
         return Terms.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
     }

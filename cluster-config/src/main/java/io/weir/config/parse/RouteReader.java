@@ -50,7 +50,7 @@ final class RouteReader {
         return route;
     }
 
-    /** What {@link #read} notes about a route, for one that was read before from the same text. */
+    /** Registers a reused route for the cross-checks, as {@link #read} would. */
     static void again(Reading reading, Route route) {
         Names names = reading.names();
         names.declare(Names.Kind.ROUTE, route.name(), Place.NOWHERE);
@@ -78,7 +78,7 @@ final class RouteReader {
         return distinct(fields, "hosts", Terms.HOST, Terms::hostPattern);
     }
 
-    /** A path pattern; the message says what is wrong with it. */
+    /** Reads a path pattern, with a specific error message. */
     static String path(Fields fields, String field, String normal) {
         Tree tree = fields.tree(field);
         if (!(tree instanceof Tree.Scalar scalar)) {

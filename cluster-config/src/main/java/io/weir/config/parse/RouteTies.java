@@ -16,11 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds routes between which no rule decides: same host, same shape of path, equally specific, and some request that
- * both would take. More header and query conditions are more specific, then having methods, then having listeners.
+ * Finds ambiguous routes: same host, same path shape, equal specificity, and some request that matches both.
+ * Specificity is the number of header and query conditions, then having methods, then having listeners.
  *
- * <p>Only routes that agree in all of that are compared with each other, and those that ask for different values of one
- * field are kept apart beforehand, so that ten thousand routes on one path cost no more than elsewhere.
+ * <p>Routes are grouped by these properties and then by required header and query values, so that ten thousand routes
+ * on one path need no pairwise comparison.
  */
 final class RouteTies {
     private record Claim(String name, Match match, Place place) {}
@@ -40,12 +40,12 @@ final class RouteTies {
         claim(new Claim("route \"" + route.name() + "\"", route.match(), place));
     }
 
-    /** One of several between which there was no tie: it can only have one with a route that is new. */
+    /** Registers a reused route, which can only tie with a new one. */
     void again(Route route) {
         untied.add(route);
     }
 
-    /** An api takes everything under its path, and under its versions' paths if they are named there. */
+    /** An API claims everything under its path and, with path versioning, under each version's path. */
     void api(Api api, Place place) {
         String name = "api \"" + api.name() + "\"";
         String begin = api.path().endsWith("/") ? api.path() : api.path() + "/";
@@ -107,7 +107,7 @@ final class RouteTies {
         byValue.values().forEach(part -> check(part, new HashSet<>(seen)));
     }
 
-    /** A field of which every route of the group asks for some value, and which was not looked at yet. */
+    /** A header or parameter, not yet seen, for which every route of the group requires a value. */
     private static @Nullable String commonField(List<Claim> group, Set<String> seen) {
         for (String field : values(group.get(0).match).keySet()) {
             if (!seen.contains(field)
@@ -118,7 +118,7 @@ final class RouteTies {
         return null;
     }
 
-    /** The values that are asked for, by {@code header:name} and {@code query:name}. */
+    /** The required values, keyed by {@code header:name} and {@code query:name}. */
     private static Map<String, String> values(Match match) {
         Map<String, String> values = new HashMap<>();
         match.headers().forEach(field -> put(values, "header:" + field.name().toLowerCase(Locale.ROOT), field.value()));
@@ -159,7 +159,7 @@ final class RouteTies {
                 .equals(field.getValue()));
     }
 
-    /** Whoever answers GET answers HEAD (RFC 9110 §9.3.2). */
+    /** GET implies HEAD (RFC 9110 §9.3.2). */
     private static Collection<String> methods(Match match) {
         Set<String> methods = new HashSet<>(match.methods());
         if (methods.contains("GET")) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads {@code security-headers}, and how they are written. */
+/** Reads {@code security-headers}. */
 final class SecurityHeadersReader {
     private static final String OFF = "off";
     private static final String FRAMES =
@@ -80,7 +80,7 @@ final class SecurityHeadersReader {
         return Terms.field(text).filter(Terms::mayEdit);
     }
 
-    /** A content security policy that says it itself has the say. */
+    /** An explicit {@code frame-ancestors} in the content security policy takes precedence. */
     private static List<String> frames(Fields fields, Map<SecurityField, String> values) {
         boolean said = saysFrames(values.getOrDefault(SecurityField.CONTENT_SECURITY_POLICY, ""));
         if (fields.tree("frames") == null) {

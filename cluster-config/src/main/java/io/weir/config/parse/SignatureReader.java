@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Reads and writes {@code signature} of a policy. */
+/** Reads a policy's {@code signature}. */
 final class SignatureReader {
     private static final String COMPONENT =
             "@method, @target-uri, @authority, @scheme, @request-target, @path, @query or a header name in lower case";
@@ -52,7 +52,7 @@ final class SignatureReader {
         return Optional.of(signature);
     }
 
-    /** The field's words; what is usual if it is not there. */
+    /** The field's values, or the default if it is absent. */
     static <T> List<T> listed(
             Fields fields, String field, String expected, Function<String, Optional<T>> parse, List<T> usual) {
         List<T> words = fields.words(field, expected, parse);
@@ -66,7 +66,7 @@ final class SignatureReader {
         return DERIVED.contains(text) ? Optional.of(text) : fieldName(text);
     }
 
-    /** In lower case, as what is signed has it. */
+    /** Lower case, as in the signature base. */
     static Optional<String> fieldName(String text) {
         return matching(FIELDS, text);
     }
@@ -102,7 +102,7 @@ final class SignatureReader {
                 .findFirst();
     }
 
-    /** What can stand between quotes without an escape. */
+    /** Text that can be quoted without escapes. */
     static Optional<String> quotable(String text) {
         return matching(QUOTABLE, text);
     }

@@ -4,11 +4,11 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the word somebody may have meant. */
+/** Suggests corrections for misspelled words. */
 public final class Suggestion {
     private Suggestion() {}
 
-    /** The nearest of {@code known} by edit distance, if it is near enough to be a slip. */
+    /** The nearest of {@code known} by edit distance, if close enough to be a typo. */
     public static Optional<String> nearest(String word, Collection<String> known) {
         String plain = plain(word);
         String best = null;
@@ -32,7 +32,7 @@ public final class Suggestion {
         return word.toLowerCase(Locale.ROOT).replace("_", "-");
     }
 
-    /** Damerau-Levenshtein (neighbours swapped count once); gives up, answering {@code limit}, when it gets that far. */
+    /** Damerau-Levenshtein distance (a transposition counts once), capped at {@code limit}. */
     private static int distance(String a, String b, int limit) {
         if (Math.abs(a.length() - b.length()) >= limit) {
             return limit;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What listeners with {@code tcp} ask of upstreams and routes: there is no request that anything could be read from. */
+/** Checks upstreams and routes against TCP listeners, which have no request to read values from. */
 final class TcpChecks {
     private record Use(String listener, String upstream, Place place) {}
 
@@ -42,7 +42,7 @@ final class TcpChecks {
         route.match().listeners().forEach(name -> named.add(new Named(name, place)));
     }
 
-    /** After everything was read. */
+    /** Call after all resources are read. */
     void check(Map<String, Upstream> upstreams) {
         for (Use use : uses) {
             Upstream upstream = upstreams.get(use.upstream);
@@ -74,7 +74,7 @@ final class TcpChecks {
         }
     }
 
-    /** A connection that carries exchanges of many clients is nobody's. */
+    /** HTTP connections are shared between clients, so a PROXY header cannot identify one. */
     void forwards(Upstream upstream, Place place) {
         if (upstream.proxyProtocol().isPresent()) {
             String message = "upstream \"" + upstream.name() + "\" has proxy-protocol, which only tcp listeners send";

@@ -20,7 +20,7 @@ final class TemplateEditsReader {
 
     private final Fields fields;
 
-    /** Whose fields are edited; null: a query is. */
+    /** Null when editing a query. */
     private final @Nullable EditedHead head;
 
     private TemplateEditsReader(Fields fields, @Nullable EditedHead head) {
@@ -66,7 +66,7 @@ final class TemplateEditsReader {
         return head == null || head.allows(how, name, mistakes(), place);
     }
 
-    /** Field names ignore case, names of parameters do not. */
+    /** Header names are case-insensitive; parameter names are not. */
     private String plain(String name) {
         return head == null ? name : name.toLowerCase(Locale.ROOT);
     }
@@ -125,7 +125,7 @@ final class TemplateEditsReader {
         return true;
     }
 
-    /** Whatever is filled in, the text around it must be able to stand in a field. */
+    /** The literal parts must be valid in a header value. */
     private boolean lands(Template template, Place place) {
         boolean good = head == null
                 || Terms.fieldValue(filled(template, UnaryOperator.identity())).isPresent();

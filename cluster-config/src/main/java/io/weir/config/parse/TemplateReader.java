@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Reads one template: text with {@code {VARIABLE}} or {@code {VARIABLE|DEFAULT}} in it. After a mistake there is none, and
- * what is wrong has been noted.
+ * Parses a template: text with {@code {VARIABLE}} or {@code {VARIABLE|DEFAULT}} placeholders. An invalid template is
+ * reported and yields no result.
  */
 public final class TemplateReader {
     static final String EXPECTED = "text with variables such as {path.id}, {query.page|1} or {jwt.sub}";
@@ -30,7 +30,7 @@ public final class TemplateReader {
         this.ofAnswer = ofAnswer;
     }
 
-    /** @param ofAnswer whether what the backend has answered is known where it is filled */
+    /** @param ofAnswer whether response variables are available */
     public static Optional<Template> read(Mistakes mistakes, Place place, String text, boolean ofAnswer) {
         TemplateReader reader = new TemplateReader(mistakes, place, text, ofAnswer);
         reader.read();
@@ -64,7 +64,7 @@ public final class TemplateReader {
         }
     }
 
-    /** Answers where it ends. */
+    /** Returns the end offset. */
     private int variable(int open) {
         int close = text.indexOf('}', open);
         int inner = text.indexOf('{', open + 1);
@@ -120,7 +120,7 @@ public final class TemplateReader {
                                 .toList());
     }
 
-    /** What stands before the name is what may be a slip. */
+    /** Only the prefix before the name is checked for typos. */
     private String suggestion(String word) {
         List<String> known = new ArrayList<>();
         for (Variable.Kind kind : kinds()) {

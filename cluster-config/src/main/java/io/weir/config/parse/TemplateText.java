@@ -3,16 +3,16 @@ package io.weir.config.parse;
 import io.weir.config.model.Template;
 import java.util.Optional;
 
-/** Reads templates that stand within values of JSON, of which a document keeps the text alone. Stateless. */
+/** Parses templates inside JSON values, which the configuration stores as text. Stateless. */
 public final class TemplateText {
     private TemplateText() {}
 
-    /** Of a text that is known to be one. */
+    /** Parses a template known to be valid. */
     public static Template of(String text) {
         return read(text).orElseThrow(() -> new IllegalArgumentException("not a template: " + text));
     }
 
-    /** Empty when it is none. */
+    /** Empty if invalid. */
     public static Optional<Template> read(String text) {
         return TemplateReader.read(new Mistakes(""), new Place(new Position(1, 1), Path.ROOT), text, true);
     }

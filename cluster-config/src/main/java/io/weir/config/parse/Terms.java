@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** The small grammars of the document: each reads a word, or answers empty. The constants say what is expected. */
+/**
+ * Parsers for scalar configuration values; each returns empty for invalid input. The constants describe the expected
+ * values for error messages.
+ */
 public final class Terms {
     public static final String SCOPE = "a scope (visible ASCII without quotes or backslashes)";
     public static final String NAME = "a name of letters, digits, '.', '_' or '-', at most 100";
@@ -44,7 +47,7 @@ public final class Terms {
     private static final Pattern MEDIA_WORDS = Pattern.compile("[A-Za-z0-9][A-Za-z0-9!#$&^_.+/-]{0,99}");
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
-    /** Fields that belong to one connection or that frame the message: no rule may touch them. */
+    /** Hop-by-hop and framing headers, which no rule may edit. */
     private static final Set<String> UNTOUCHABLE = Set.of(
             "connection",
             "keep-alive",
@@ -71,7 +74,7 @@ public final class Terms {
                 .findFirst();
     }
 
-    /** The one of {@code values} that the document spells so. */
+    /** The element of {@code values} with this configuration name. */
     public static <T> Optional<T> oneOf(T[] values, Function<T, String> spell, String text) {
         return Arrays.stream(values)
                 .filter(one -> spell.apply(one).equals(text))
@@ -102,12 +105,12 @@ public final class Terms {
         return matching(QUERY_NAME, text);
     }
 
-    /** A field value; empty text is one. */
+    /** A header value, possibly empty. */
     public static Optional<String> fieldValue(String text) {
         return text.isEmpty() ? Optional.of(text) : matching(VISIBLE, text);
     }
 
-    /** A field value that is not empty. */
+    /** A non-empty header value. */
     public static Optional<String> fieldText(String text) {
         return matching(VISIBLE, text).filter(value -> value.length() <= 1000);
     }
@@ -116,7 +119,7 @@ public final class Terms {
         return matching(CLAIMS, text);
     }
 
-    /** A media type or its second half. */
+    /** A media type or subtype. */
     public static Optional<String> mediaWord(String text) {
         return matching(MEDIA_WORDS, text);
     }
@@ -125,7 +128,7 @@ public final class Terms {
         return matching(SHA256, text.toLowerCase(Locale.ROOT));
     }
 
-    /** Whether a rule may set, add or remove the field. */
+    /** Whether a rule may set, add or remove the header. */
     public static boolean mayEdit(String field) {
         return !UNTOUCHABLE.contains(field.toLowerCase(Locale.ROOT));
     }
@@ -162,7 +165,7 @@ public final class Terms {
         }
     }
 
-    /** A day begins at midnight, UTC. */
+    /** A date means midnight UTC. */
     public static Optional<Instant> instant(String text) {
         try {
             return Optional.of(
@@ -199,7 +202,7 @@ public final class Terms {
         return !numeric || Addresses.isV4(host);
     }
 
-    /** @param lowestPort 0 where the system may choose, else 1 */
+    /** @param lowestPort 0 if an ephemeral port is allowed, otherwise 1 */
     public static Optional<HostPort> hostPort(String text, int lowestPort) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {

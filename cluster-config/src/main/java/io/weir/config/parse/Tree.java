@@ -3,14 +3,14 @@ package io.weir.config.parse;
 import java.util.List;
 import java.util.Map;
 
-/** A document as written: mappings, sequences and scalars, each with its position. Duplicate keys are gone already. */
+/** A syntax tree of mappings, sequences and scalars with positions. Duplicate keys are already removed. */
 public sealed interface Tree {
     Position at();
 
-    /** What a person would call it. */
+    /** A description for error messages. */
     String kind();
 
-    /** The same without showing a word, unless it wants to say where something is. */
+    /** Like {@link #kind}, but hides a scalar's text unless it is a file or environment reference. */
     default String hidden() {
         boolean word = this instanceof Scalar scalar && !scalar.absent() && !scalar.text.matches("(file|env):.*");
         return word ? "something else, which is not shown" : kind();
@@ -24,7 +24,7 @@ public sealed interface Tree {
         }
     }
 
-    /** A value and where its key stands. */
+    /** A value and the position of its key. */
     record Entry(Position keyAt, Tree value) {}
 
     record Sequence(Position at, List<Tree> items) implements Tree {
@@ -34,9 +34,9 @@ public sealed interface Tree {
         }
     }
 
-    /** One word. Most fields care for its text alone; {@link JsonValues} for what it was written as. */
+    /** A scalar. Most readers use only its text; {@link JsonValues} also uses its form. */
     record Scalar(Position at, String text, Form form) implements Tree {
-        /** What a word is without further knowledge, by the rules of the text it stands in. */
+        /** The type implied by YAML or JSON syntax. */
         public enum Form {
             TEXT,
             NUMBER,

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Quantities as people write them, both ways: {@code 300ms}, {@code 100/s}, {@code 32KiB}, {@code 20%}. */
+/** Parses and formats quantities: {@code 300ms}, {@code 100/s}, {@code 32KiB}, {@code 20%}. */
 public final class Units {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)");
     private static final Pattern RATE = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,17})?)\\s*/\\s*([a-z]+)");

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /** Reads one of {@code upstreams}. */
 final class UpstreamReader {
-    /** What codes of gRPC begin with where they stand beside other words. */
+    /** The prefix of gRPC codes in a list of retry conditions. */
     private static final String GRPC = "grpc-";
 
     private static final Duration MIN = Duration.ofMillis(1);
@@ -126,7 +126,7 @@ final class UpstreamReader {
                 .orElse(Balance.ROUND_ROBIN);
     }
 
-    /** {@code route} is no key here: every request of a route would have the same endpoint. */
+    /** Excludes {@code route}, which would send all requests of a route to one endpoint. */
     private static Optional<RequestKey> upstreamKey(Fields fields, String field) {
         return fields.value(
                 field,
@@ -193,7 +193,7 @@ final class UpstreamReader {
         return retry;
     }
 
-    /** {@code grpc-unavailable}: a call that ended so. */
+    /** Parses a code such as {@code grpc-unavailable}. */
     private static Optional<GrpcCode> code(String text) {
         return text.startsWith(GRPC)
                 ? Terms.oneOf(GrpcCode.values(), EnumWords::of, text.substring(GRPC.length()))
@@ -217,7 +217,7 @@ final class UpstreamReader {
                     .orElse(UpstreamProtocol.HTTP_1_1);
         }
 
-        /** What only shows when the whole upstream is known. */
+        /** Checks that need the whole upstream. */
         static void check(Fields fields, Upstream upstream) {
             if (upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls().isEmpty()) {
                 fields.mistake(

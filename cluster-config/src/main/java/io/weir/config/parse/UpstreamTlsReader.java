@@ -4,7 +4,7 @@ import io.weir.config.model.TlsProfile;
 import io.weir.config.model.UpstreamTls;
 import java.util.Optional;
 
-/** Reads {@code tls} of an upstream, and how it is written. */
+/** Reads an upstream's {@code tls}. */
 final class UpstreamTlsReader {
     private static final String TLS = "a mapping such as { trust: \"file:ca.pem\" }, or {} for the platform's trust";
     private static final String HOST = "a host name or an address, e.g. orders.example.com";

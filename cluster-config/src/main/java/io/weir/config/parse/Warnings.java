@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What is allowed in a document, but hardly meant. */
+/** Finds valid settings that are probably unintended. */
 public final class Warnings {
     private static final int MAX = 20;
     private static final String DENIED =
@@ -17,10 +17,10 @@ public final class Warnings {
 
     private Warnings() {}
 
-    /** @param policy whose it is; empty: that of no policy */
+    /** @param policy the affected policy; empty if none */
     record Warning(String policy, String text) {}
 
-    /** One line each, in the document's order; the last one of a kind says how many more there would be. */
+    /** One line per warning, in configuration order. The last of each kind counts those omitted. */
     public static List<String> of(GatewayDocument document) {
         return all(document).stream().map(Warning::text).toList();
     }

@@ -5,14 +5,14 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Reads addresses of other servers. */
+/** Parses the URLs of external servers. */
 public final class WebAddresses {
     public static final String SECURE = "an https URL (http on loopback), without user, fragment or query";
     static final String ANY = "an http or https URL, without user or fragment";
 
     private WebAddresses() {}
 
-    /** For what must not be tampered with on its way: keys, logins. */
+    /** For traffic that needs integrity, such as keys and logins. */
     public static Optional<URI> secure(String text) {
         return any(text)
                 .filter(uri -> uri.getRawQuery() == null)
@@ -20,8 +20,8 @@ public final class WebAddresses {
     }
 
     /**
-     * A text for people to read, without user names and passwords of URLs. What comes first in the text may be no proper URL, so
-     * all between the first {@code //} and the last {@code @} is hidden.
+     * Redacts URL credentials in a message. The URL may be malformed, so everything between the first {@code //} and
+     * the last {@code @} is hidden.
      */
     public static String withoutUser(String text) {
         int start = text.indexOf("//") + 2;

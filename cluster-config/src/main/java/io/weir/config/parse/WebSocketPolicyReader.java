@@ -11,7 +11,7 @@ final class WebSocketPolicyReader {
 
     private WebSocketPolicyReader() {}
 
-    /** Empty when the policy is none of these. */
+    /** Empty if the policy is of another kind. */
     static Optional<WebSocketPolicy> read(String name, Fields fields) {
         if (!(fields.tree("websocket") instanceof Tree.Scalar word)) {
             return fields.child("websocket", EXPECTED).map(policy -> bounds(name, policy));

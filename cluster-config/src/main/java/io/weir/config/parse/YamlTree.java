@@ -22,8 +22,8 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * YAML to {@link Tree}. Uses the parser's events, never its object construction, so no tag can create anything.
- * Aliases share what they stand for, but count as if they were written out, so that a small text cannot become a huge configuration.
+ * Parses YAML into a {@link Tree}. Uses only parser events, so tags cannot instantiate objects. Aliases share their
+ * target but count as expanded, so that a small text cannot become a huge configuration.
  */
 final class YamlTree {
     private static final int MAX_DEPTH = 50;
@@ -37,10 +37,10 @@ final class YamlTree {
     private int nodes;
 
     /**
-     * What an alias stands for.
+     * The target of an alias.
      *
-     * @param value null: it is not read to its end yet
-     * @param nodes values in it, once aliases are expanded
+     * @param value null while it is still being parsed
+     * @param nodes its size with aliases expanded
      */
     private record Anchored(@Nullable Tree value, int nodes) {}
 
@@ -55,7 +55,7 @@ final class YamlTree {
         return read(text, mistakes, ListItems.NONE);
     }
 
-    /** @param lists takes the items of lists that are fields of the document itself */
+    /** @param lists receives the items of top-level lists */
     static Tree read(String text, Mistakes mistakes, ListItems lists) throws SyntaxException {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(DocumentReader.MAX_CHARACTERS);
@@ -139,7 +139,7 @@ final class YamlTree {
         }
     }
 
-    /** A date is a text: JSON has none. */
+    /** Dates are strings, as in JSON. */
     private Tree.Scalar.Form form(ScalarEvent scalar) {
         String named = scalar.getTag();
         Tag tag = named == null || named.equals("!")
@@ -187,7 +187,7 @@ final class YamlTree {
         return new Tree.Mapping(at(start.getStartMark()), entries);
     }
 
-    /** Hands out the items of a list. */
+    /** Streams the items of a list. */
     private Tree items(Event start, String key, Path path) throws SyntaxException {
         int index = 0;
         for (Event event = events.next(); !event.is(Event.ID.SequenceEnd); event = events.next()) {

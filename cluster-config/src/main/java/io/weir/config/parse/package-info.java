@@ -1,6 +1,4 @@
-/**
- * Text to model: YAML or JSON with positions, every mistake at once. Sees the model only.
- */
+/** Parses YAML or JSON into the model and reports all errors with positions. Depends only on the model. */
 @NullMarked
 package io.weir.config.parse;
 

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Ends work that does not fit the heap while there is still room for everything else: a JVM without heap ends. Before it runs out of
- * memory it always collects all garbage, so what is left in use after such a collection tells. For one piece of work and its thread.
+ * Aborts a task before it exhausts the heap, which would terminate the JVM. A full collection always precedes
+ * exhaustion, so usage after a collection is a reliable signal. One per task; not thread-safe.
  */
 public final class HeapGuard {
-    /** Never ends anything. */
+    /** Never aborts. */
     public static final HeapGuard NONE = new HeapGuard(() -> 0, () -> 0, Long.MAX_VALUE);
 
-    /** Room for requests, and for the copies of texts that are made at once. */
+    /** Headroom for requests and for large one-off string copies. */
     private static final long KEPT_FREE = 48L * 1024 * 1024;
 
     private static final int MAX_PERCENT = 85;
@@ -28,9 +28,9 @@ public final class HeapGuard {
     private final long before;
 
     /**
-     * @param collections how many there were
-     * @param inUse bytes after the last one
-     * @param max bytes that may be in use after one
+     * @param collections the garbage collection count
+     * @param inUse bytes in use after the last collection
+     * @param max the limit on {@code inUse}
      */
     public HeapGuard(LongSupplier collections, LongSupplier inUse, long max) {
         this.collections = collections;
@@ -55,9 +55,9 @@ public final class HeapGuard {
     }
 
     /**
-     * To be called every now and then: the work ends here when the heap is full.
+     * Call periodically.
      *
-     * @throws HeapFullException then
+     * @throws HeapFullException if the heap is nearly full
      */
     public void check() {
         if (collections.getAsLong() != before && inUse.getAsLong() > max) {
@@ -65,7 +65,7 @@ public final class HeapGuard {
         }
     }
 
-    /** The part of the heap where what lives long is. */
+    /** The old generation. */
     private static final class Old {
         static final Optional<MemoryPoolMXBean> POOL = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())

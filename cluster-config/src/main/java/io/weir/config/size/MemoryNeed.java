@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * About how much of the heap a configuration takes while it is live: what it means, what is compiled of it, its text, and what the node
- * knows of its endpoints. Measured with heap histograms; too much rather than too little. Pure.
+ * Estimates the heap use of a live configuration: model, compiled form, text and endpoint state. Based on heap
+ * histograms and rounded up. Pure.
  *
- * @param parts what it is made of
+ * @param parts the breakdown
  */
 public record MemoryNeed(List<Part> parts) {
     public static final MemoryNeed NONE = new MemoryNeed(List.of());
 
     static final String REMEDY = "; raise -Xmx, e.g. WEIR_JAVA_OPTS=-Xmx1g";
 
-    /** Of a node without a configuration, and of requests. */
+    /** The baseline for an unconfigured node and its requests. */
     private static final long NODE = 64L << 20;
 
     private static final int TEXT = 3;
@@ -33,7 +33,7 @@ public record MemoryNeed(List<Part> parts) {
     private static final int CREDENTIAL = 500;
     private static final int CERTIFICATE = 16_000;
 
-    /** @param what "endpoints", say */
+    /** @param what e.g. "endpoints" */
     public record Part(String what, long count, long bytes) {
         static Part of(String what, long count, long each) {
             return new Part(what, count, count * each);
@@ -87,10 +87,10 @@ public record MemoryNeed(List<Part> parts) {
     }
 
     /**
-     * Why a node cannot take the configuration; empty: it can.
+     * The reason why the configuration does not fit; empty if it does.
      *
-     * @param live what it has now: both are in memory while one follows the other
-     * @param heapBytes what the JVM may use
+     * @param live the current configuration, which stays in memory during the update
+     * @param heapBytes the maximum heap size
      */
     public Optional<String> refusal(MemoryNeed live, long heapBytes) {
         long needed = NODE + live.bytes() + bytes();

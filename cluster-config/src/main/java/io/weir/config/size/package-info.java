@@ -1,6 +1,4 @@
-/**
- * How much memory a configuration needs, and what happens when there is too little.
- */
+/** Estimates the memory use of a configuration and guards against heap exhaustion. */
 @NullMarked
 package io.weir.config.size;
 

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Everything that can be asked, and by whom. Thread-safe. */
+/** Registers all admin API endpoints and the roles they require. Thread-safe. */
 final class AdminApi {
     private static final String CUT_OFF = "/v1/cluster/cut-off/{name}";
     private static final String DRAIN = "/v1/upstreams/{upstream}/endpoints/{endpoint}/drain";
@@ -96,12 +96,11 @@ final class AdminApi {
         reception = new Reception(system, ports, hosts, callers, resources);
     }
 
-    /** How many wrong credentials have come. */
+    /** Number of requests with invalid credentials. */
     long wrongCredentials() {
         return callers.wrongCredentials();
     }
 
-    /** The table. */
     Resources resources() {
         return resources;
     }

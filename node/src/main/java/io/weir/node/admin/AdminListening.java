@@ -8,14 +8,14 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Where and how the admin API is served.
+ * Listener settings of the admin API.
  *
- * @param address port 0: the system chooses
- * @param token the node's own
- * @param hosts names that clients call it by, beside its address
- * @param tls makes an engine for each connection; empty: plaintext
- * @param clients who is who by client certificate
- * @param certificateRequired who shows none is only told of the node's health
+ * @param address port 0 selects a free port
+ * @param token this node's own token
+ * @param hosts host names accepted in addition to the address
+ * @param tls creates an engine per connection; empty for plaintext
+ * @param clients maps client certificates to roles
+ * @param certificateRequired clients without a certificate can only access health checks
  */
 public record AdminListening(
         HostPort address,
@@ -39,7 +39,7 @@ public record AdminListening(
                 false);
     }
 
-    /** @param tls what {@code settings.tls()} asks for */
+    /** @param tls the engine factory for {@code settings.tls()} */
     public static AdminListening of(NodeSettings.Admin settings, AdminToken token, Optional<Supplier<SSLEngine>> tls) {
         AdminListening plain = plain(settings.address(), token);
         return new AdminListening(

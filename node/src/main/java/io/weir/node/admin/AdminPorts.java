@@ -16,9 +16,9 @@ import io.weir.node.state.TrafficDesk;
 import java.util.function.Supplier;
 
 /**
- * Whom the admin API asks.
+ * The services used by the admin API.
  *
- * @param metrics the metrics of this node in Prometheus' text format; may take some milliseconds
+ * @param metrics this node's metrics in Prometheus text format; may take a few milliseconds
  */
 public record AdminPorts(
         NodeFacts node,

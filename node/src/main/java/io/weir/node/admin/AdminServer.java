@@ -23,8 +23,8 @@ import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin API on its socket. Health checks are answered from the start, everything else once the node is a member and
- * {@link #open} was called. Closed by coordinated shutdown, after what was asked has been answered.
+ * HTTP server of the admin API. Serves health checks from the start, and everything else once the node is a member and
+ * {@link #open} was called. Coordinated shutdown closes it after in-flight requests finish.
  */
 public final class AdminServer {
     private static final Duration FAREWELL = Duration.ofSeconds(2);
@@ -47,12 +47,7 @@ public final class AdminServer {
         this.address = new AdminAddress(listening.address());
     }
 
-    /**
-     * Completes when the socket is bound; exceptionally with a {@link BindException} that names the address when it
-     * cannot be.
-     *
-     * @param listening where and how
-     */
+    /** Completes when the socket is bound, or fails with a {@link BindException} naming the address. */
     public static CompletionStage<AdminServer> bind(
             ActorSystem<?> system, AdminListening listening, Lifecycle lifecycle) {
         AdminServer server = new AdminServer(system, listening, lifecycle);
@@ -115,7 +110,7 @@ public final class AdminServer {
     }
 
     private static ServerSettings settings(ServerSettings settings) {
-        // What strangers send is answered, not logged.
+        // Malformed requests get an error response but are not logged.
         ParserSettings parser =
                 settings.getParserSettings().withIllegalHeaderWarnings(false).withIncludeSslSessionAttribute(true);
         return settings.withParserSettings(parser)
@@ -136,23 +131,23 @@ public final class AdminServer {
         return named;
     }
 
-    /** The one that is bound. */
+    /** The bound address. */
     public HostPort address() {
         return address.get();
     }
 
-    /** How many requests with a wrong credential have come. */
+    /** Number of requests with invalid credentials. */
     public long wrongCredentials() {
         AdminApi opened = api;
         return opened == null ? 0 : opened.wrongCredentials();
     }
 
-    /** What can be asked; it is open. */
+    /** The endpoint table. The server must be open. */
     Resources resources() {
         return Objects.requireNonNull(api).resources();
     }
 
-    /** Stops listening; what was asked is answered, within 2 s. */
+    /** Stops listening and gives in-flight requests 2 s to finish. */
     public CompletionStage<Done> stop() {
         return binding.thenCompose(bound -> bound.terminate(FAREWELL)).thenApply(ended -> Done.getInstance());
     }

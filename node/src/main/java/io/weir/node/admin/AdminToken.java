@@ -11,7 +11,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** The secret that the admin API asks for. Never printed; the file that holds it is. */
+/** The node's admin API token. Only the path of its file is ever printed. */
 public final class AdminToken {
     private static final String SETTING = "weir.admin.token-file";
     private static final int RANDOM_BYTES = 32;
@@ -29,9 +29,9 @@ public final class AdminToken {
     }
 
     /**
-     * The token in {@code file}; when there is no such file, a new one that only its owner can read.
+     * Reads the token from {@code file}, or creates the file with a new token and owner-only access.
      *
-     * @throws IOException naming the file, when it cannot be read or made or holds no token
+     * @throws IOException naming the file, if it cannot be read or created or holds no token
      */
     public static AdminToken inFile(Path file) throws IOException {
         try {
@@ -39,7 +39,7 @@ public final class AdminToken {
             if (directory != null) {
                 Files.createDirectories(directory);
             }
-            // Made with its mode, so that there is no moment at which somebody else can open it.
+            // Set permissions at creation, so that other users can never open the file.
             Files.createFile(file, PrivateFiles.attributes(file));
             Files.writeString(file, random() + "\n");
         } catch (FileAlreadyExistsException e) {
@@ -61,12 +61,12 @@ public final class AdminToken {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** In a time that tells nothing about the token. */
+    /** Compares in constant time. */
     boolean matches(String candidate) {
         return MessageDigest.isEqual(digest, Sha256.of(candidate));
     }
 
-    /** SHA-256 of it. */
+    /** SHA-256 of the token. */
     public byte[] digest() {
         return digest.clone();
     }

@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Answers with a body. */
+/** Builds responses with a body. */
 final class Answers {
     static final ContentType JSON = ContentTypes.APPLICATION_JSON;
     static final ContentType PROBLEM = ContentTypes.parse("application/problem+json");

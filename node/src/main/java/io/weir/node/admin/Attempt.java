@@ -4,7 +4,7 @@ import io.weir.node.state.AuditLog;
 import java.util.List;
 import java.util.Optional;
 
-/** What becomes known of a request for the audit log while it is answered. Used by one thread at a time. */
+/** Collects the audit event of a request while it is handled. Used by one thread at a time. */
 final class Attempt {
     private static final int MAX_RESOURCE_LENGTH = 300;
 
@@ -31,12 +31,12 @@ final class Attempt {
         caller = Optional.of(known);
     }
 
-    /** Whose credential came that lets nobody in. */
+    /** Records the holder of a rejected credential. */
     void from(String name) {
         holder = name;
     }
 
-    /** It is to be found in the audit log, however it ends. */
+    /** Marks the request for the audit log, whatever its outcome. */
     void note() {
         noted = true;
     }

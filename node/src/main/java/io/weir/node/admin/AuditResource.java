@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/audit}: what was done over the admin API on any node, the oldest first. */
+/** {@code /v1/audit}: admin API actions on all nodes, oldest first. */
 final class AuditResource {
     private static final int MAX = 1000;
     private static final int USUALLY = 100;
 
-    /** As ids of entries begin. */
+    /** Format of the timestamp prefix of entry ids. */
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'");
 
     private final AuditLog log;

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/cache}: what is stored on this node, and what is to be dropped on all. */
+/** {@code /v1/cache}: inspects this node's caches and purges entries on all nodes. */
 final class CacheResource {
     private static final String EXPECTED = "one of url, prefix, tag and all=true";
     private static final String ADDRESS = "http(s)://HOST/PATH, with the host that clients use";
@@ -33,7 +33,7 @@ final class CacheResource {
     private final PurgeDesk desk;
     private final Executor blocking;
 
-    /** @param blocking to look through a large cache takes a while */
+    /** @param blocking runs cache scans, which are slow on a large cache */
     CacheResource(PurgeDesk desk, Executor blocking) {
         this.desk = desk;
         this.blocking = blocking;
@@ -159,15 +159,15 @@ final class CacheResource {
     }
 
     /**
-     * An address as caches have it: that of a request for it, as the gateway reads requests. Whoever purges {@code /caf\u00e9/../a} or names the
-     * port that goes without saying means what clients get there.
+     * Normalizes a URL as the gateway does for requests, so that purging {@code /caf\u00e9/../a} or a URL with the
+     * default port matches the cached entry.
      */
     private static final class StoredAddress {
         private static final int MAX_LENGTH = 1024;
 
         private StoredAddress() {}
 
-        /** Empty: no request can be for it. */
+        /** Empty if the text is not a valid request URL. */
         static Optional<String> of(String text) {
             if (text.length() > MAX_LENGTH) {
                 return Optional.empty();

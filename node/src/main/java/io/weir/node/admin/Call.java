@@ -8,17 +8,17 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.japi.Pair;
 
 /**
- * One request, found and let in.
+ * A routed and authorized admin request.
  *
- * @param path what stands for the names in braces of the resource's path, decoded
+ * @param path the decoded path parameters
  */
 record Call(HttpRequest request, Map<String, String> path, Caller caller, Attempt attempt) {
-    /** The segment that the resource's path names; it is always there. */
+    /** The named path parameter, which is always present. */
     String segment(String name) {
         return path.getOrDefault(name, "");
     }
 
-    /** Refuses query parameters that the resource does not have. */
+    /** Rejects unknown query parameters. */
     void allowQuery(String... names) {
         List<String> known = List.of(names);
         for (Pair<String, String> parameter : parameters()) {
@@ -63,7 +63,7 @@ record Call(HttpRequest request, Map<String, String> path, Caller caller, Attemp
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Said below.
+            // Reported below.
         }
         throw Refusal.badRequest(name, "\"" + value.get() + "\" is not a valid value.", expected);
     }

@@ -3,12 +3,12 @@ package io.weir.node.admin;
 import io.weir.node.state.AdminRole;
 
 /**
- * Who asks.
+ * The authenticated client.
  *
- * @param name of the token, certificate or subject; goes into the history and the audit log
- * @param address where the request came from, without the port
+ * @param name of the token, certificate or subject; recorded in the history and the audit log
+ * @param address the client address, without port
  */
 record Caller(String name, AdminRole role, String address) {
-    /** Whoever asks for what everybody may see. */
+    /** The caller of endpoints that need no authentication. */
     static final Caller ANYBODY = new Caller("", AdminRole.VIEWER, "");
 }

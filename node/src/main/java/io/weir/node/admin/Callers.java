@@ -28,9 +28,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 
-/** Finds out who asks. Thread-safe. */
+/** Authenticates admin requests. Thread-safe. */
 final class Callers {
-    /** Before the names of holders that an issuer tells: no token or certificate is called so. */
+    /** Prefix for OIDC subjects. No token or certificate name has it. */
     private static final String ISSUED = "oidc:";
 
     private static final String BEARER = "Bearer ";
@@ -53,12 +53,12 @@ final class Callers {
     }
 
     /**
-     * A token comes before a certificate: who sends one means it.
+     * A token takes precedence over a certificate, because it is sent deliberately.
      *
-     * @param attempt is told that a wrong credential came
-     * @return fails as this method does when an issuer has to be asked
-     * @throws Refusal 403 when a certificate is missing or the holder has no role; 401 when it is nobody; 429 when too many
-     *     wrong credentials have come from there; 503 while an issuer's keys are not there
+     * @param attempt records an invalid credential
+     * @return a stage that fails with the exceptions below if an issuer must be consulted
+     * @throws Refusal 403 if a certificate is missing or the holder has no role; 401 if unauthenticated; 429 after too
+     *     many invalid credentials from the address; 503 while the issuer's keys are unavailable
      */
     CompletionStage<Caller> of(HttpRequest request, Attempt attempt) {
         String said =
@@ -114,7 +114,7 @@ final class Callers {
         return CallerRefusals.unknown(bearer);
     }
 
-    /** How many wrong credentials have come. */
+    /** Number of requests with invalid credentials. */
     long wrongCredentials() {
         return wrong.sum();
     }
@@ -131,12 +131,12 @@ final class Callers {
         return request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress);
     }
 
-    /** Empty when it is not known. */
+    /** The client address, or empty if unknown. */
     static String textOf(HttpRequest request) {
         return addressOf(request).map(InetAddress::getHostAddress).orElse("");
     }
 
-    /** What is said to whoever is not let in. */
+    /** Authentication and authorization errors. */
     private static final class CallerRefusals {
         private CallerRefusals() {}
 
@@ -188,7 +188,7 @@ final class Callers {
         }
     }
 
-    /** Who is who by the certificate that a client showed. Immutable. */
+    /** Maps client certificates to roles. Immutable. */
     private static final class CertificateRoles {
         private final Set<String> viewers;
         private final Set<String> operators;
@@ -220,7 +220,7 @@ final class Callers {
             }
         }
 
-        /** The highest role that one of its names has; the caller is called by that name. */
+        /** Identifies the caller by the certificate name with the highest role. */
         Optional<Caller> of(X509Certificate certificate, String address) {
             Set<String> names = names(certificate);
             return first(names, admins, AdminRole.ADMIN, address)
@@ -243,7 +243,7 @@ final class Callers {
                     }
                 }
             } catch (CertificateParsingException e) {
-                // Then it has none.
+                // Treat as having no alternative names.
             }
             names.add(certificate.getSubjectX500Principal().getName().toLowerCase(Locale.ROOT));
             return names;

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/certificates}: what there is, and what is uploaded. */
+/** {@code /v1/certificates}: lists, uploads, deletes and orders certificates. */
 final class CertificateResource {
     private final ActorSystem<?> system;
     private final CertificateDesk desk;
@@ -110,9 +110,9 @@ final class CertificateResource {
     }
 
     /**
-     * A certificate as it is sent: one PEM text with chain and key, or JSON with both and perhaps an OCSP response.
+     * An uploaded certificate: one PEM text with chain and key, or JSON with both and an optional OCSP response.
      *
-     * @param ocsp DER; empty: none
+     * @param ocsp DER; empty if none
      */
     private record CertificateBody(String chain, String key, byte[] ocsp) {
         private static final long MAX_BYTES = 128 * 1024;
@@ -162,11 +162,11 @@ final class CertificateResource {
         }
     }
 
-    /** What is said of a certificate. */
+    /** The API representation of a certificate. */
     private static final class CertificateForm {
         private CertificateForm() {}
 
-        /** Of a path; refuses what cannot be one. */
+        /** The certificate name in the path. Rejects invalid names. */
         static String name(Call call) {
             return Quantities.name(call.segment("name"))
                     .orElseThrow(() -> Refusal.badRequest(

@@ -24,7 +24,7 @@ final class ClusterResource {
 
     CompletionStage<HttpResponse> get(Call call) {
         call.allowQuery();
-        // Whoever does not tell its revision in time is shown without.
+        // Members that do not reply in time are listed without a revision.
         return ports.config()
                 .revisions()
                 .thenApply(Map::copyOf)
@@ -35,7 +35,7 @@ final class ClusterResource {
                         ports.cluster().cutOff(), (revisions, cutOff) -> Answers.json(200, report(revisions, cutOff)));
     }
 
-    /** A machine that is gone for good replies to nobody: only people know that no node runs there. */
+    /** A permanently lost machine never replies, so an operator must confirm that no node runs there. */
     CompletionStage<HttpResponse> forget(Call call) {
         call.allowQuery();
         String name = call.segment("name");

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/config}: the gateway document, read and replaced as a whole. */
+/** {@code /v1/config}: reads and replaces the whole gateway configuration. */
 final class ConfigResource {
     private final ActorSystem<?> system;
     private final ConfigDesk desk;
@@ -39,7 +39,7 @@ final class ConfigResource {
     private final CertificateDesk certificates;
     private final Executor blocking;
 
-    /** @param blocking where documents are read and written: a large one takes a while */
+    /** @param blocking parses and renders configurations, which is slow for large ones */
     ConfigResource(ActorSystem<?> system, AdminPorts ports, Executor blocking) {
         this.system = system;
         this.desk = ports.config();
@@ -57,7 +57,7 @@ final class ConfigResource {
             return CompletableFuture.completedFuture(
                     tagged(HttpResponse.create().withStatus(304), live.revision()));
         }
-        // A client may keep it, but has to ask whether it is still the live one.
+        // Clients may cache the response but must revalidate it.
         return CompletableFuture.supplyAsync(
                 () -> tagged(
                                 shown(live.configuration().text(), form, call).removeHeader("Cache-Control"),
@@ -67,7 +67,7 @@ final class ConfigResource {
                 blocking);
     }
 
-    /** @throws Refusal while the node starts and does not know yet what the cluster has */
+    /** @throws Refusal while the node is starting and has not received the cluster's configuration */
     static ConfigDesk.Live live(ConfigDesk desk) {
         ConfigDesk.Live live = desk.live();
         if (live.revision() == 0 && !desk.ready()) {
@@ -79,7 +79,7 @@ final class ConfigResource {
         return live;
     }
 
-    /** As it was submitted, to those who may change it; others get a copy without comments, which may hold secrets. */
+    /** Admins get the text as submitted. Others get a copy without comments, which may hold secrets. */
     private static HttpResponse shown(String text, DocumentForm form, Call call) {
         boolean isAdmin = call.caller().role().mayDo(AdminRole.ADMIN);
         String shown = isAdmin && form == DocumentForm.of(text)
@@ -88,14 +88,14 @@ final class ConfigResource {
         return Answers.text(200, form == DocumentForm.JSON ? Answers.JSON : Answers.YAML, shown);
     }
 
-    /** Of the release that the node has. */
+    /** The configuration schema of this node's release. */
     CompletionStage<HttpResponse> schema(Call call) {
         call.allowQuery();
         return CompletableFuture.supplyAsync(
                 () -> Answers.text(200, Answers.JSON, ConfigurationSchema.text()), blocking);
     }
 
-    /** What the node that is asked still has. */
+    /** Lists the revisions retained on this node. */
     CompletionStage<HttpResponse> revisions(Call call) {
         call.allowQuery();
         return desk.history()
@@ -111,7 +111,7 @@ final class ConfigResource {
                                 .toList())));
     }
 
-    /** As {@link #get}, of an earlier one: to be compared, or sent again. */
+    /** Like {@link #get} for an earlier revision, to compare or resubmit it. */
     CompletionStage<HttpResponse> revision(Call call) {
         call.allowQuery();
         return desk.revision(call.segment("id"))
@@ -146,7 +146,7 @@ final class ConfigResource {
                                         blocking)));
     }
 
-    /** A node without a majority knows that nothing comes of it, and asks nobody. */
+    /** Fails fast on a node without a majority, where the change cannot succeed. */
     private CompletionStage<Outcome> propose(
             Configuration configuration, OptionalLong ifMatch, boolean dryRun, Call call) {
         return cluster.isolated()
@@ -264,9 +264,9 @@ final class ConfigResource {
         }
 
         /**
-         * The revision that a change was made from; empty when the client does not mind, or says {@code *}.
+         * The base revision of a change; empty if the header is absent or {@code *}.
          *
-         * @throws Refusal when it is anything else than one tag
+         * @throws Refusal if the header is not a single entity tag
          */
         static OptionalLong ifMatch(Optional<String> field) {
             if (field.isEmpty() || field.get().strip().equals("*")) {

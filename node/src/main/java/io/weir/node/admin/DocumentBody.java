@@ -18,12 +18,12 @@ final class DocumentBody {
 
     private DocumentBody() {}
 
-    /** Completes exceptionally with a {@link Refusal} when it is too large or no UTF-8. */
+    /** Completes exceptionally with a {@link Refusal} if the body is too large or not UTF-8. */
     static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system) {
         return read(request, system, MAX_BYTES);
     }
 
-    /** The same for a body of another size. */
+    /** Reads with a custom size limit. */
     static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system, long most) {
         long said = request.entity().getContentLengthOption().orElse(0);
         if (said > most) {
@@ -48,7 +48,7 @@ final class DocumentBody {
         }
     }
 
-    /** The strict decoder is slow, and needed only where the other one has put a replacement. */
+    /** The strict decoder is slow, so it runs only if the lenient one produced a replacement character. */
     private static String decoded(byte[] bytes) throws CharacterCodingException {
         String text = new String(bytes, StandardCharsets.UTF_8);
         return text.indexOf('\ufffd') < 0

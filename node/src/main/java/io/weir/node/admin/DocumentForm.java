@@ -7,7 +7,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.MediaRange;
 import org.apache.pekko.http.javadsl.model.headers.Accept;
 
-/** How a gateway document is written down. */
+/** The text format of a gateway configuration. */
 enum DocumentForm {
     YAML(Set.of("application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml", "text/plain")),
     JSON(Set.of("application/json"));
@@ -21,12 +21,12 @@ enum DocumentForm {
         this.mediaTypes = mediaTypes;
     }
 
-    /** What mistakes are said to be in. */
+    /** The file name shown in validation errors. */
     String fileName() {
         return this == JSON ? "document.json" : "document.yaml";
     }
 
-    /** The form of the request's body. */
+    /** The format of the request body. */
     static DocumentForm sent(HttpRequest request) {
         String type = request.entity().getContentType().mediaType().toString().toLowerCase(Locale.ROOT);
         for (DocumentForm form : values()) {
@@ -41,12 +41,12 @@ enum DocumentForm {
         return DocumentText.isJson(text) ? JSON : YAML;
     }
 
-    /** The text in this form, without its comments. */
+    /** Converts the text to this format, dropping comments. */
     String copy(String text, DocumentText.Secrets secrets) {
         return this == JSON ? DocumentText.json(text, secrets) : DocumentText.yaml(text, secrets);
     }
 
-    /** The form that the client prefers; that of the text when it has no preference, but for JSON on one line, which nobody can read. */
+    /** The client's preferred format. Defaults to the text's own, or to YAML for single-line JSON, which is hard to read. */
     static DocumentForm wanted(HttpRequest request, String text) {
         DocumentForm usual = text.indexOf('\n') < 0 ? YAML : of(text);
         if (request.getHeader(Accept.class).isEmpty()) {

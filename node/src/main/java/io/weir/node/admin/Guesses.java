@@ -14,11 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Slows guessing: wrong credentials of an address are counted on an exact limit of the cluster, and an address that has
- * used it up is not listened to until there is a token again. Thread-safe, never blocks.
+ * Slows brute-force attacks. Invalid credentials count against an exact cluster-wide limit per address. An address that
+ * exhausts it is blocked until a token is refilled. Thread-safe, never blocks.
  */
 final class Guesses {
-    /** No policy of a document can have this name. */
+    /** The name cannot collide with that of a configured policy. */
     private static final Policy.RateLimit LIMIT = new Policy.RateLimit(
             "wrong credentials for the admin API",
             new RequestKey(RequestKey.Kind.ADDRESS, ""),
@@ -39,7 +39,7 @@ final class Guesses {
         this.executor = executor;
     }
 
-    /** What guesses are counted by: the address; of IPv6 the network, which one customer has whole. */
+    /** The limit key: the address, or for IPv6 the network, since one customer controls all of it. */
     static String key(InetAddress address) {
         byte[] bytes = address.getAddress();
         return address instanceof Inet6Address
@@ -47,7 +47,7 @@ final class Guesses {
                 : HexFormat.of().formatHex(bytes);
     }
 
-    /** How long nothing is to be heard from there, in nanoseconds; 0: go on. */
+    /** Nanoseconds for which the key remains blocked; 0 if it is not. */
     long pause(String key, long nowNanos) {
         Long until = untilNanos.get(key);
         if (until == null) {

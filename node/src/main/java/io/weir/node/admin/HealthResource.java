@@ -18,8 +18,8 @@ import org.apache.pekko.management.javadsl.HealthChecks;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /health}: Pekko Management's checks (membership, and what else the operator has configured), and for readiness
- * the gateway's own. Answers from the start of the process.
+ * {@code /health}: Pekko Management's checks (membership and any configured by the operator), plus the gateway's
+ * readiness checks. Available from process start.
  */
 final class HealthResource {
     static final String LIVE = "/health/live";
@@ -38,12 +38,12 @@ final class HealthResource {
         this.lifecycle = lifecycle;
     }
 
-    /** The node is a member, and its parts can be asked. */
+    /** Called once the node is a member and its services are available. */
     void open(AdminPorts opened) {
         ports = opened;
     }
 
-    /** Serves the two paths, to GET and HEAD, and no other. */
+    /** Serves only GET and HEAD on the two health paths. */
     CompletionStage<HttpResponse> serveAlone(HttpRequest request) {
         return serve(
                 request,
@@ -108,7 +108,7 @@ final class HealthResource {
             return missing;
         }
         addConfiguration(opened, missing);
-        // Nobody can tell them to an isolated node, which serves with those that it has.
+        // An isolated node cannot synchronize, so it serves with the revocations and tokens it has.
         boolean told = opened.revocations().caughtUp() && opened.tokens().caughtUp();
         if (!told && !opened.cluster().isolated()) {
             missing.add("the cluster's revocations");
@@ -126,7 +126,7 @@ final class HealthResource {
         ConfigDesk config = opened.config();
         long revision = config.live().revision();
         if (config.ready() && revision > 0) {
-            // One that cannot use a newer revision goes on serving this one.
+            // A node that cannot apply a newer revision keeps serving this one.
             if (config.live().document().listeners().isEmpty()) {
                 missing.add("a listener: revision " + revision + " has none");
             }

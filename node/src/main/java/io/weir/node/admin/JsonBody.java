@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** A small JSON object that came with a request. What it does not know is an error, as in the document. */
+/** A small JSON request body. Unknown fields are errors, as in the configuration. */
 final class JsonBody {
     private static final long MAX_BYTES = 64 * 1024;
     private static final Duration MAX_DURATION = Duration.ofDays(3660);
@@ -39,7 +39,7 @@ final class JsonBody {
         return read(call, system, MAX_BYTES, fields);
     }
 
-    /** The same for a body of another size. */
+    /** Reads with a custom size limit. */
     static CompletionStage<JsonBody> read(Call call, ActorSystem<?> system, long most, String... fields) {
         String type = call.request().entity().getContentType().mediaType().toString();
         if (!type.equals("application/json")) {
@@ -115,7 +115,7 @@ final class JsonBody {
                     return time;
                 }
             } catch (DateTimeParseException e) {
-                // Said below.
+                // Reported below.
             }
             throw Refusal.badRequest(field, "The time is invalid or out of range.", expected);
         });

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/limits} and {@code /v1/sessions}: what the cluster keeps by key. */
+/** {@code /v1/limits} and {@code /v1/sessions}: per-key cluster state. */
 final class KeyedResource {
     private static final int MAX_SESSIONS = 1000;
     private static final int USUAL_SESSIONS = 100;
@@ -63,9 +63,9 @@ final class KeyedResource {
                 .thenApply(view -> Answers.json(200, ShownSessions.of(known, view)));
     }
 
-    /** Turns what a person writes into the bytes that requests are counted under. */
+    /** Converts a key entered by an operator to the bytes that requests are counted under. */
     private static final class LimitKey {
-        /** Only what can be an address, so that no name is ever looked up. */
+        /** Only IP literals are parsed as addresses, so there is never a DNS lookup. */
         private LimitKey() {}
 
         static byte[] bytes(RequestKey key, String text, List<Consumer> consumers) {
@@ -76,7 +76,7 @@ final class KeyedResource {
                     address(text)
                             .orElseThrow(() -> Refusal.badRequest(
                                     "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
-                // Somebody who is not identified is counted by the address.
+                // Anonymous clients are counted by address.
                 case CONSUMER ->
                     consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
                             ? plain
@@ -95,13 +95,13 @@ final class KeyedResource {
     }
 
     /**
-     * Learned sessions as they are told. What a client sends in a field or a query to be known by is often all that it takes to
-     * be that client: such keys are told by the beginning of their SHA-256.
+     * Redacts learned sessions. A key from a header or query parameter is often enough to impersonate the client, so
+     * only a prefix of its SHA-256 is shown.
      */
     private static final class ShownSessions {
         private static final int DIGEST_BYTES = 8;
 
-        /** Nodes remember the digests of long keys alone. */
+        /** Nodes store only the digest of a long key. */
         private static final Pattern LONG_KEY = Pattern.compile("sha256:[0-9a-f]{64}");
 
         private ShownSessions() {}

@@ -2,7 +2,7 @@ package io.weir.node.admin;
 
 import java.util.Optional;
 
-/** What keeps the node as a whole from taking traffic: it is still starting, or is about to stop. Thread-safe. */
+/** Tracks whether the node is starting or stopping, and so cannot take traffic. Thread-safe. */
 public final class Lifecycle {
     private volatile String pending = "the node is starting";
     private volatile boolean stopping;
@@ -12,12 +12,12 @@ public final class Lifecycle {
         pending = reason;
     }
 
-    /** From now on readiness is what the node's parts report. */
+    /** From now on readiness depends on the node's components. */
     public void started() {
         pending = "";
     }
 
-    /** For good: load balancers should send their requests elsewhere. */
+    /** Marks the node permanently unready, so that load balancers route around it. */
     public void stopping() {
         stopping = true;
     }

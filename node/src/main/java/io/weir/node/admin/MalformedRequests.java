@@ -9,11 +9,11 @@ import org.apache.pekko.http.scaladsl.model.ErrorInfo;
 import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 
-/** Answers what is no HTTP request at all, in the form of every other error. Named in the server's settings. */
+/** Responds to unparsable requests in the usual error format. Named in the server settings. */
 public final class MalformedRequests extends ParsingErrorHandler {
     @Override
     public HttpResponse handle(StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
-        // The details repeat what was sent; the summary is the parser's own words.
+        // Use the parser's summary only; the details echo the client's input.
         Problem problem = new Problem(status.intValue(), "malformed-request", "Invalid HTTP request", error.summary());
         return Answers.problem(ProblemReport.of(problem));
     }

@@ -6,15 +6,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the node says of itself.
+ * Information about this node.
  *
  * @param profile {@code local}, {@code static} or {@code kubernetes}
- * @param transport the one in use: {@code io_uring}, {@code epoll} or {@code nio}
- * @param tls who does the cryptography of TLS: BoringSSL or the JDK, with the version
- * @param startedNanos {@link System#nanoTime} at the start
- * @param listeners those bound now
- * @param listening every listener of the live document is bound
- * @param limitsPlaced the rate limits of the live document have owners
+ * @param transport {@code io_uring}, {@code epoll} or {@code nio}
+ * @param tls the TLS provider (BoringSSL or the JDK) and its version
+ * @param startedNanos {@link System#nanoTime} at startup
+ * @param listeners those currently bound
+ * @param listening whether all configured listeners are bound
+ * @param limitsPlaced whether all configured rate limits have owners
  */
 public record NodeFacts(
         String name,

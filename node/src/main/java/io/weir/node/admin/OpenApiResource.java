@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/openapi.json}: what can be asked, as OpenAPI 3.1. Written by hand; a test holds it against the table. */
+/** {@code /v1/openapi.json}: the OpenAPI 3.1 description. It is not generated; a test compares it with the endpoint table. */
 final class OpenApiResource {
     private static final String FILE = "openapi.json";
 

@@ -13,8 +13,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Host;
 
 /**
- * Keeps out what a browser was made to send by a page from elsewhere: requests under a host that is not the admin API's
- * own (a name that was bound to its address, "DNS rebinding"), and changes that another origin asks for. Immutable.
+ * Protects against browser-based attacks: rejects foreign host names (DNS rebinding) and cross-origin changes (CSRF).
+ * Immutable.
  */
 final class OwnHosts {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
@@ -24,7 +24,7 @@ final class OwnHosts {
     private final boolean wildcard;
     private final String scheme;
 
-    /** @param hosts of the settings */
+    /** @param hosts the configured host names */
     OwnHosts(HostPort address, Iterable<String> hosts, boolean tls) {
         this.address = bare(address.host());
         this.wildcard = this.address.equals("0.0.0.0") || this.address.equals("::");
@@ -34,7 +34,7 @@ final class OwnHosts {
         this.scheme = tls ? "https" : "http";
     }
 
-    /** @throws Refusal 421 when the request is for another host, 403 when a page of another origin asks for a change */
+    /** @throws Refusal 421 for a foreign host, 403 for a cross-origin change */
     void check(HttpRequest request) {
         Optional<Host> host = request.getHeader(Host.class);
         String name = host.map(said -> bare(said.host().address())).orElse("");
@@ -50,7 +50,7 @@ final class OwnHosts {
         }
     }
 
-    /** Nobody can bind a figure to something else: at a wildcard address any will do. */
+    /** An IP literal cannot be rebound, so a wildcard listener accepts any. */
     private boolean isOwn(String name) {
         return LOOPBACK.contains(name)
                 || name.equals(address)

@@ -19,7 +19,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a request in, has it answered, and notes in the audit log what was done or tried. Thread-safe. */
+/** Authorizes and dispatches admin requests, and writes the audit log. Thread-safe. */
 final class Reception {
     private static final Logger LOG = LoggerFactory.getLogger(Reception.class);
 
@@ -61,7 +61,7 @@ final class Reception {
         Resources.Found found = resources.find(request.method().value(), segments);
         Resource resource = found.resource();
         if (resource == null || !resource.reads()) {
-            // A body that nobody wants is read away.
+            // Discard the unused body.
             request.discardEntityBytes(system);
         }
         if (resource != null && resource.role().isEmpty()) {
@@ -73,7 +73,7 @@ final class Reception {
                 .thenCompose(caller -> answer(request, found, caller, attempt));
     }
 
-    /** A node that was away may take a token for good that is revoked: it hears from the others first. */
+    /** After an absence the node might accept a revoked token, so it synchronizes first. */
     private CompletionStage<Done> currentTokens() {
         Freshness freshness = ports.revocations().freshness();
         long now = System.nanoTime();
@@ -111,7 +111,7 @@ final class Reception {
 
     private CompletionStage<HttpResponse> noted(Attempt attempt, HttpResponse answer) {
         AuditLog.Event event = attempt.event(answer.status().intValue(), liveRevision());
-        // A new revision has a line of its own, on every node; a dry run is no event.
+        // Every node logs a new revision separately; dry runs are not logged.
         boolean isRevision = event.resource().startsWith("/v1/config") && event.outcome() < 400;
         if (!event.who().isEmpty() && !isRevision) {
             LOG.info(
@@ -124,7 +124,7 @@ final class Reception {
         return ports.audit().note(event).thenApply(noted -> {
             HttpResponse named =
                     noted.id().isEmpty() ? answer : answer.addHeader(Answers.header("Weir-Audit", noted.id()));
-            // What was done is done; that nobody else knows of it yet is said.
+            // The action has taken effect, so only report that its audit entry is not replicated yet.
             return noted.replicated() ? named : named.addHeader(Answers.header("Weir-Audit-Replicated", "false"));
         });
     }
@@ -164,7 +164,7 @@ final class Reception {
         if (cause instanceof Refusal refusal) {
             attempt.refused(refusal.report().type());
             if (refusal.report().status() != 413) {
-                // A body that nobody reads would hold up the connection's next request.
+                // An unread body would block the connection's next request.
                 request.discardEntityBytes(system);
             }
             return Answers.problem(refusal.report()).addHeaders(refusal.headers());

@@ -5,7 +5,7 @@ import io.weir.protocol.http.Problem;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 
-/** Ends a call with a problem. */
+/** Aborts an admin request with a problem response. */
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -18,7 +18,7 @@ final class Refusal extends RuntimeException {
         this.headers = List.of(headers);
     }
 
-    /** The request itself is wrong: names the part and what was expected there. */
+    /** A 400 error naming the invalid part and the expected value. */
     static Refusal badRequest(String field, String detail, String expected) {
         Problem problem = new Problem(400, "bad-request", "Malformed request", detail);
         return new Refusal(ProblemReport.of(problem).at(field, expected));

@@ -12,14 +12,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Everything that can be asked: one line each says method, path, who may, what it does, and who answers. A few dozen
- * entries: searched one after the other.
- */
+/** The endpoint table: method, path, required role, summary and handler. It has a few dozen entries and is searched linearly. */
 final class Resources {
     private final List<Resource> resources = new ArrayList<>();
 
-    /** Answers a call. May throw a {@link Refusal}. */
+    /** Handles a request. May throw a {@link Refusal}. */
     interface Handler {
         CompletionStage<HttpResponse> handle(Call call);
     }
@@ -27,25 +24,25 @@ final class Resources {
     /**
      * One method of one path.
      *
-     * @param path as it is written: {@code /v1/upstreams/{upstream}}
-     * @param role the least that is needed; empty: nobody has to say who he is
-     * @param reads it takes a body
-     * @param summary half a sentence, for the description of the API
+     * @param path a template such as {@code /v1/upstreams/{upstream}}
+     * @param role the minimum role; empty if no authentication is required
+     * @param reads whether it takes a body
+     * @param summary a short phrase for the API description
      */
     record Resource(
             String method, String path, Optional<AdminRole> role, boolean reads, String summary, Handler handler) {
-        /** Whether it changes something: such calls are noted in the audit log. */
+        /** Whether the endpoint modifies state. Such calls are audited. */
         boolean changes() {
             return !method.equals("GET");
         }
     }
 
     /**
-     * What was found for a path.
+     * The result of a lookup.
      *
-     * @param resource null when the path has no such method
-     * @param path values of the names in braces
-     * @param methods that the path has; none: there is no such path
+     * @param resource null if the path does not support the method
+     * @param path the path parameters
+     * @param methods the supported methods; empty if the path is unknown
      */
     record Found(@Nullable Resource resource, Map<String, String> path, Set<String> methods) {}
 
@@ -55,7 +52,7 @@ final class Resources {
         return this;
     }
 
-    /** The same for one that reads its body: {@link JsonBody}, {@link DocumentBody}. */
+    /** Adds an endpoint that reads its body with {@link JsonBody} or {@link DocumentBody}. */
     Resources addReading(String method, String path, AdminRole role, String summary, Handler handler) {
         resources.add(new Resource(method, path, Optional.of(role), true, summary, handler));
         return this;
@@ -77,7 +74,7 @@ final class Resources {
 
     /** @param segments decoded */
     Found find(String method, List<String> segments) {
-        // A HEAD is answered like a GET; the server leaves the body out.
+        // HEAD is handled like GET; the server omits the body.
         String wanted = method.equals("HEAD") ? "GET" : method;
         Set<String> methods = new TreeSet<>();
         for (Resource resource : resources) {

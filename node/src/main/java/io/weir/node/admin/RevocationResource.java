@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/revocations}: what is revoked before its time, on all nodes. */
+/** {@code /v1/revocations}: revokes credentials on all nodes before they expire. */
 final class RevocationResource {
-    /** Tokens and logins end by themselves; nothing that Weir accepts should live longer. */
+    /** Tokens and login sessions expire anyway; none that Weir accepts should outlive this. */
     private static final Duration USUAL_LIFE = Duration.ofDays(90);
 
     private static final int MAX = 100_000;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/routes}: the live document's routes and versions of apis, in its order. */
+/** {@code /v1/routes}: the live routes and API versions, in configuration order. */
 final class RouteResource {
     private final ConfigDesk config;
 

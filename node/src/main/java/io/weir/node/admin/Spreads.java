@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 
-/** What is said of a change that did not come through. */
+/** The error for a change that could not be stored. */
 final class Spreads {
     private Spreads() {}
 

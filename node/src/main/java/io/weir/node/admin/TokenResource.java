@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/tokens}: who may use the admin API. */
+/** {@code /v1/tokens}: manages admin API tokens. */
 final class TokenResource {
     private static final int MAX = 1000;
     private static final int MAX_NAME_LENGTH = 64;

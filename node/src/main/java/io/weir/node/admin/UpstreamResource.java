@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/upstreams}: verdicts on endpoints, and draining them. */
+/** {@code /v1/upstreams}: endpoint health and draining. */
 final class UpstreamResource {
     private static final String SESSIONS = "sessions";
 

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** {@code /v1/apis/{api}/versions}: who still calls which version, over all nodes. */
+/** {@code /v1/apis/{api}/versions}: the callers of each version, across all nodes. */
 final class VersionResource {
     private final ConfigDesk config;
     private final TrafficDesk traffic;
@@ -89,7 +89,7 @@ final class VersionResource {
                 : time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    /** What all nodes know of one caller. */
+    /** One caller's totals across all nodes. */
     private static final class Sum {
         private final VersionCallers.Kind kind;
         private final String name;

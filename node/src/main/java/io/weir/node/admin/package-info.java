@@ -1,6 +1,6 @@
 /**
- * The admin API (Pekko HTTP). Sees ports and protocols, never actors' insides or channels. Open {@link AdminApi} first:
- * it is the table of everything that can be asked.
+ * The admin API (Pekko HTTP). Depends on ports and protocols, never on actor internals or channels. Start with {@link
+ * AdminApi}, which lists all endpoints.
  */
 @NullMarked
 package io.weir.node.admin;

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What threads are doing, for the log of a node that does not end. */
+/** A thread dump for the log of a node that hangs during shutdown. */
 final class BusyThreads {
     private static final int FRAMES = 25;
 
     private BusyThreads() {}
 
-    /** Those within actors, or code of the gateway: a line each, and where they are. Threads that wait for work are none. */
+    /** Stack traces of the threads running actor or gateway code. Idle threads are omitted. */
     static String told() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .filter(thread -> isBusy(thread.getValue()))

@@ -19,12 +19,12 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * What a node knows that is secret, wired in one place.
+ * Wires the node's secrets and certificates.
  *
- * @param secrets of this machine
- * @param sealing with the secret that the nodes share, if there is one
- * @param vault what the cluster keeps
- * @param kept the certificates among that
+ * @param secrets those local to this machine
+ * @param sealing encrypts with the cluster secret, if there is one
+ * @param vault the cluster's secret store
+ * @param kept the certificates in the vault
  */
 record CertificateWiring(
         LocalSecrets secrets,
@@ -34,7 +34,7 @@ record CertificateWiring(
         Challenges challenges,
         NodeCertificates certificates,
         TicketKeys tickets) {
-    /** When the node is a member. */
+    /** Call once the node is a member. */
     static CertificateWiring start(NodeSettings settings, Sealing sealing, ActorSystem<?> system) {
         InstantSource clock = InstantSource.system();
         LocalSecrets secrets = new LocalSecrets(documentFolder(settings), System.getenv());
@@ -53,7 +53,7 @@ record CertificateWiring(
         return file.isPresent() ? ClusterSecret.inFile(file.get()) : Sealing.IMPOSSIBLE;
     }
 
-    /** Where relative paths of the document begin. */
+    /** The base directory for relative paths in the configuration. */
     static Path documentFolder(NodeSettings settings) {
         Path parent = settings.document()
                 .map(Path::toAbsolutePath)

@@ -44,8 +44,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * The control plane of a node, wired in one place. Made before the node joins: members that are there wait for the
- * replicators and regions of those that come.
+ * Wires the control plane. Created before the node joins, because existing members wait for the replicators and shard
+ * regions of joining ones.
  */
 final class ControlWiring {
     private static final Duration READ_VERSIONS = Duration.ofSeconds(5);
@@ -125,12 +125,15 @@ final class ControlWiring {
         return replays;
     }
 
-    /** When the node is a member. */
+    /** Call once the node is a member. */
     CookieSigner signer() {
         return CookieKeys.start(system);
     }
 
-    /** When the node is a member: brings the document, watches endpoints, opens the admin API. Blocks while it reads the disk. */
+    /**
+     * Loads the configuration, starts health checks and opens the admin API. Call once the node is a member. Blocks on
+     * disk reads.
+     */
     void open(
             DataPlane dataPlane,
             Stager stager,
@@ -204,7 +207,7 @@ final class ControlWiring {
         telemetry.watch(revocations::count, admin::wrongCredentials);
     }
 
-    /** The node ends: whoever waits for what the others know waits in vain. */
+    /** Called on shutdown to release callers waiting for synchronization with the cluster. */
     void endWaiting() {
         snapshots.freshness().end();
         revocations.board().freshness().end();

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code weir.node.data-dir}, held by this process alone until it is closed. The operating system's lock on {@value #LOCK}
- * decides and ends with the process, however that ends; the process id in the file is only for messages. Nothing else in this
- * process may open the file: closing it anywhere would end the lock (POSIX).
+ * Holds {@code weir.node.data-dir} exclusively until closed. The OS lock on {@value #LOCK} is authoritative and is
+ * released however the process exits; the pid in the file is only for messages. Nothing else in this process may open
+ * the file, because closing any descriptor releases the lock (POSIX).
  */
 final class DataDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
@@ -35,7 +35,7 @@ final class DataDirectory implements AutoCloseable {
     private static final String OUTDATED = "durable-outdated";
     private static final String LAST_CONTACT = "last-contact";
     private static final List<String> STORES = List.of("audit", "config", DURABLE);
-    /** LMDB would make it readable by everybody, and takes an empty one for a new one. */
+    /** Created in advance because LMDB would make it world-readable. LMDB treats an empty file as new. */
     private static final String DATABASE = DURABLE + "/data.mdb";
 
     private final FileChannel lockFile;
@@ -44,16 +44,16 @@ final class DataDirectory implements AutoCloseable {
         this.lockFile = lockFile;
     }
 
-    /** How a lock is asked for: null when another process has it. */
+    /** Acquires a file lock; returns null if another process holds it. */
     interface Locking {
         @Nullable
         FileLock tryLock(FileChannel file) throws IOException;
     }
 
     /**
-     * Makes the folder if it is not there, and closes it to other users.
+     * Creates the directory if needed and restricts it to its owner.
      *
-     * @throws IOException naming the setting and the cause, also when another process has the folder
+     * @throws IOException naming the setting and the cause, also if another process holds the directory
      */
     static DataDirectory open(Path folder) throws IOException {
         return open(folder, FileChannel::tryLock);
@@ -71,7 +71,7 @@ final class DataDirectory implements AutoCloseable {
         return new DataDirectory(channel);
     }
 
-    /** What the node has kept of the data that all members share. */
+    /** The state of this node's persisted copy of the replicated data. */
     static DurableData durable(Path folder, Instant now) throws IOException {
         Path database = folder.resolve(DATABASE);
         if (Files.notExists(database) || Files.size(database) == 0) {
@@ -82,7 +82,7 @@ final class DataDirectory implements AutoCloseable {
         return new DurableData(now, Optional.of(Files.getLastModifiedTime(known).toInstant()));
     }
 
-    /** The node is in a cluster, and its data in step with the others'. */
+    /** Records that the node is in a cluster and its data is in sync. */
     static void keepInStep(Path folder, Instant now) {
         Path contact = folder.resolve(LAST_CONTACT);
         try {
@@ -96,9 +96,9 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Begins anew with the data that all members share, and keeps what there was until the next time.
+     * Moves the persisted replicated data aside, replacing any earlier backup, to start empty.
      *
-     * @return where it is now
+     * @return the backup path
      */
     static Path putDurableAside(Path folder) throws IOException {
         Path aside = folder.resolve(OUTDATED);
@@ -144,7 +144,7 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The file may have a process id of another machine or container, or one that is older than the lock. */
+    /** The pid in the file may be stale or belong to another machine or container. */
     private static String holder(Path file) throws IOException {
         String id = Files.readString(file).strip();
         boolean here = id.matches("\\d{1,18}")

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Stages a revision on this node: loads its certificates, compiles it, opens its sockets, all where blocking is allowed. */
+/** Stages a revision on a blocking executor: loads certificates, compiles it and opens its sockets. */
 final class GatewayStager implements Stager {
     private final NodeCertificates certificates;
     private final SnapshotCompiler compiler;

@@ -11,7 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir hash}: reads one line, a secret, and prints what the document has of it. */
+/** {@code weir hash}: reads a one-line secret and prints its hash for the configuration. */
 @Command(
         name = "hash",
         description = "Reads a secret from standard input (one line) and prints its hash for the configuration.",
@@ -50,7 +50,7 @@ final class HashCommand implements Callable<Integer> {
         return Passwords.hash(line, salt);
     }
 
-    /** Without its end. */
+    /** Reads a line without its terminator. */
     private static byte[] line(InputStream in) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int b = in.read(); b >= 0 && b != '\n' && line.size() <= MAX_LENGTH; b = in.read()) {

@@ -28,14 +28,14 @@ public final class Main {
     private Main() {}
 
     /**
-     * A name that was not found may be there a second later, as that of a pod that starts. The system property for this counts only
-     * where {@code java.security} does not have the security property, and it does.
+     * Shortens negative DNS caching, since the name of a starting pod may resolve a second later. The system property
+     * has no effect because {@code java.security} sets the security property.
      */
     static void lookUpNamesAgain() {
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
-    /** Ends the process with the command's status: 0 well, 1 failed, 2 called wrongly. */
+    /** Exits with the command's status: 0 success, 1 failure, 2 usage error. */
     public static void main(String[] args) {
         lookUpNamesAgain();
         System.exit(new CommandLine(new Main()).execute(args));

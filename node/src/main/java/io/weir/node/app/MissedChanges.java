@@ -7,7 +7,7 @@ import io.weir.node.control.membership.AbsenceWatch;
 import io.weir.node.control.membership.Membership;
 import io.weir.node.control.revocation.ClusterRevocations;
 
-/** What a node reads again that was away. Asked by one thread. */
+/** Resynchronizes cluster state after this node was absent. Used by one thread. */
 final class MissedChanges implements AbsenceWatch.Cluster {
     private static final int NONE = -1;
 
@@ -17,9 +17,9 @@ final class MissedChanges implements AbsenceWatch.Cluster {
     private final ClusterPurges purges;
     private final ClusterTokens tokens;
     private int absences;
-    /** The absence since which the live revision was confirmed. */
+    /** Number of the last absence after which the live revision was confirmed. */
     private volatile int confirmed;
-    /** The absence for which the others are being asked. */
+    /** Number of the absence for which confirmation is in progress. */
     private volatile int asked = NONE;
 
     MissedChanges(
@@ -43,7 +43,7 @@ final class MissedChanges implements AbsenceWatch.Cluster {
         tokens.wasAway();
     }
 
-    /** The writer of the configuration may be this node, which others have replaced: a majority has to reply as well. */
+    /** Also requires replies from a majority, because this node may be a configuration writer that has been replaced. */
     @Override
     public boolean knowsConfiguration() {
         int now = absences;

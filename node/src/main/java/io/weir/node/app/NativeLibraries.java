@@ -10,22 +10,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where LMDB, Netty and Brotli unpack their native parts. Hardened hosts mount the temporary folder {@code noexec}, or the whole
- * root read-only; then it is a folder beside the node's data.
+ * Chooses where LMDB, Netty and Brotli unpack native libraries. Falls back to a directory beside the node's data on
+ * hosts with a {@code noexec} temporary directory or a read-only root.
  */
 final class NativeLibraries {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
     private static final String TEMPORARY = "java.io.tmpdir";
-    /** The last is read by the library below LMDB before anything else. */
+    /** The last takes precedence in jffi, which the LMDB binding uses. */
     private static final List<String> PROPERTIES = List.of(TEMPORARY, "jffi.extract.dir");
 
     private NativeLibraries() {}
 
     /**
-     * Before the first of them is loaded.
+     * Call before any native library is loaded.
      *
-     * @param dataDir held by this process
-     * @throws IOException when there is no folder that will do, saying what to change
+     * @param dataDir locked by this process
+     * @throws IOException with a remedy, if no directory is usable
      */
     static void chooseFolder(Path dataDir) throws IOException {
         Path temporary = Path.of(System.getProperty(TEMPORARY, "/tmp"));
@@ -52,7 +52,7 @@ final class NativeLibraries {
         return own;
     }
 
-    /** Without what a process left there that was killed. */
+    /** Creates the directory and removes files left by a killed process. */
     private static boolean make(Path folder) {
         try {
             PrivateFiles.open(folder);
@@ -72,7 +72,7 @@ final class NativeLibraries {
         try {
             Files.deleteIfExists(probe);
             Files.createFile(probe, PrivateFiles.executable(probe));
-            // The kernel answers for the mount as well.
+            // The kernel's check also covers mount options.
             boolean executable = Files.isExecutable(probe);
             Files.delete(probe);
             return executable;

@@ -49,7 +49,7 @@ final class NodeCommand implements Callable<Integer> {
                     "Forms a cluster without the other seeds: for the last node that is left. No other node may run.")
     private boolean formCluster;
 
-    /** Comes back when the node has failed to start or has ended. */
+    /** Returns when the node has stopped or failed to start. */
     @Override
     public Integer call() {
         Logging.use(log);
@@ -85,7 +85,7 @@ final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    /** What was thrown, without the wrapping that waiting for it adds. */
+    /** Describes the cause, without the wrapper exceptions that futures add. */
     private static String reason(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -94,7 +94,7 @@ final class NodeCommand implements Callable<Integer> {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    /** The document of the settings is wrong, or not there. */
+    /** The configuration file named in the settings is missing or invalid. */
     private static final class UnusableDocument extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final transient List<String> lines;

@@ -21,14 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
 
-/** The way between the caches of nodes: the door of this one, and how it goes to those of the others. */
+/** Wires peer caching: this node's peer listener and its connections to other nodes. */
 final class PeerWiring {
     private static final Logger LOG = LoggerFactory.getLogger(PeerWiring.class);
     private static final Duration LOOK_AT_FILES = Duration.ofSeconds(5);
 
     private PeerWiring() {}
 
-    /** When the node is a member. A node whose door cannot be opened is by itself. Blocks. */
+    /** Call once the node is a member. Peer caching is disabled if the listener cannot be opened. Blocks. */
     static void open(
             NodeSettings.Cluster settings,
             ActorSystem<?> system,

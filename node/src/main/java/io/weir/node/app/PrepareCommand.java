@@ -20,8 +20,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /**
- * {@code weir prepare}: runs a node for a moment and uses it, so that the JVM can write down which classes a start needs.
- * The launcher calls it once for each Java.
+ * {@code weir prepare}: briefly runs and exercises a node so that the JVM can archive the classes needed at startup.
+ * The launcher calls it once per Java installation.
  */
 @Command(name = "prepare", hidden = true, description = "Runs a node for a moment.")
 final class PrepareCommand implements Callable<Integer> {

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
- * Runs a node, and another one in its place when the others have removed it from the cluster. Whoever stops it stops all that: also
- * between two of them, or while the next one starts.
+ * Runs a node and starts a new one whenever it is removed from the cluster. A stop request also takes effect between
+ * two nodes and while the next one starts.
  */
 final class Rejoining {
-    /** One membership, from its start to its end. */
+    /** One incarnation of the node. */
     interface Node {
-        /** @return why it ended, as {@link WeirNode#run} */
+        /** @return the exit status, as in {@link WeirNode#run} */
         int run() throws IOException;
 
-        /** Ends it; if it does not run yet, as soon as it does. Any thread. */
+        /** Stops the node, now or as soon as it has started. Any thread. */
         void leave();
     }
 
@@ -21,19 +21,19 @@ final class Rejoining {
     private final boolean rejoins;
     private volatile boolean stopped;
 
-    /** @param rejoins whether a node that was removed gets a successor */
+    /** @param rejoins whether to restart a removed node */
     Rejoining(Node first, boolean rejoins) {
         this.current = first;
         this.rejoins = rejoins;
     }
 
-    /** @return 0 when it was stopped, otherwise why the last one ended */
+    /** @return 0 if stopped on request, otherwise the last node's exit status */
     int run(Supplier<Node> next) throws IOException {
         int ended = current.run();
         while (ended == WeirNode.REMOVED_BY_OTHERS && rejoins && !stopped) {
             Node again = next.get();
             current = again;
-            if (stopped) { // which the one before may have heard instead
+            if (stopped) { // the stop may have gone to the previous node
                 again.leave();
             }
             ended = again.run();

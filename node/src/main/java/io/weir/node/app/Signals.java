@@ -3,7 +3,7 @@ package io.weir.node.app;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** SIGTERM and SIGINT: the first ends the process in order, the second at once. */
+/** Handles SIGTERM and SIGINT: the first signal shuts down gracefully, the second immediately. */
 final class Signals {
     private static final int ENDED_BY_FORCE = 130;
 

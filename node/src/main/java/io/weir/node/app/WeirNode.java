@@ -58,14 +58,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
 
-/** A whole node, from its start to its end: data plane and control plane, put together. */
+/** Assembles the data plane and the control plane, and runs the node from startup to shutdown. */
 final class WeirNode implements Rejoining.Node {
     private static final Logger LOG = LoggerFactory.getLogger(WeirNode.class);
-    /** How exactly it is known since when a node has been off. */
+    /** How often cluster contact is recorded, and so the precision of the measured downtime. */
     private static final Duration IN_STEP = Duration.ofMinutes(10);
 
     private static final Duration LOOK_AT_FILES = Duration.ofSeconds(5);
-    /** What {@link #run} answers when the node may join again. */
+    /** Returned by {@link #run} when the node may rejoin. */
     static final int REMOVED_BY_OTHERS = 3;
 
     private static final int REVOCATIONS_BOUND_SECONDS = 20;
@@ -75,7 +75,7 @@ final class WeirNode implements Rejoining.Node {
     private final Optional<Configuration> document;
     private final long startedNanos = System.nanoTime();
     private final Snapshots snapshots = new Snapshots();
-    /** After coordinated shutdown, whose phases have bounds of their own. */
+    /** Starts after coordinated shutdown, whose phases have their own timeouts. */
     private static final int LAST_GRACE_SECONDS = 2;
 
     private static final int MAX_TO_END_SECONDS = 50;
@@ -84,7 +84,7 @@ final class WeirNode implements Rejoining.Node {
     private final Lifecycle lifecycle = new Lifecycle();
     private Optional<AdminTls> adminTls = Optional.empty();
     private Sealing sealing = Sealing.IMPOSSIBLE;
-    /** As they were logged last. Written when a revision is activated. */
+    /** The listeners last logged. Written when a revision is activated. */
     private volatile List<String> listeners = List.of();
 
     private volatile @Nullable Membership membership;
@@ -96,10 +96,10 @@ final class WeirNode implements Rejoining.Node {
     }
 
     /**
-     * Runs until the node has ended.
+     * Runs until the node stops.
      *
-     * @return 0 when it was asked to, otherwise why it ended
-     * @throws IOException or RuntimeException when it cannot start; the process has to be ended then
+     * @return 0 if stopped on request, otherwise a status for the cause
+     * @throws IOException or RuntimeException if it cannot start; the process must then exit
      */
     @Override
     public int run() throws IOException {
@@ -145,7 +145,7 @@ final class WeirNode implements Rejoining.Node {
         return ended();
     }
 
-    /** Before anything is started, so that a file that cannot be used is known at once. */
+    /** Runs before anything is started, to fail fast on an unusable file. */
     private AdminListening adminListening() throws IOException {
         NodeSettings.Admin admin = settings.admin();
         AdminToken token = AdminToken.inFile(admin.tokenFile());
@@ -225,7 +225,7 @@ final class WeirNode implements Rejoining.Node {
         LOG.info("health checks on http://{}", address);
     }
 
-    /** Empty: the node is a cluster of one. */
+    /** Empty for a single-node cluster. */
     private static Optional<String> lookedFor(NodeSettings.Cluster cluster) {
         return cluster.discoveryService()
                 .map(service -> "the others behind " + service)
@@ -257,7 +257,7 @@ final class WeirNode implements Rejoining.Node {
         }
     }
 
-    /** Gives the data plane what it serves, and opens the admin API. */
+    /** Supplies the data plane with its configuration and opens the admin API. */
     private void fill(
             DataPlane dataPlane,
             Membership own,
@@ -320,7 +320,7 @@ final class WeirNode implements Rejoining.Node {
             if (snapshot.revision() > 0) {
                 logListeners();
                 snapshot.document().upstreams().forEach(WeirNode::warnOfBlindTrust);
-                // Looking through a large configuration takes a while, and the cluster waits for this node.
+                // Checking a large configuration is slow, and the cluster is waiting for this node.
                 blocking.execute(() -> Warnings.of(snapshot.document()).forEach(LOG::warn));
             }
         });
@@ -348,8 +348,8 @@ final class WeirNode implements Rejoining.Node {
     }
 
     /**
-     * Listeners are bound when the document comes: by then it should be known what is revoked. A node that does not get
-     * to hear it serves its admin API, which says so, and is not ready.
+     * Revocations should be synchronized before the configuration arrives and listeners are bound. If that fails, the
+     * node stays unready and its admin API reports why.
      */
     private static void awaitRevocations(ControlWiring control, Membership own) {
         CompletableFuture<?> known = CompletableFuture.anyOf(
@@ -390,7 +390,7 @@ final class WeirNode implements Rejoining.Node {
                 .toList();
     }
 
-    /** Finishes what is in flight, leaves the cluster, lets {@link #run} come back. Any thread. */
+    /** Finishes in-flight requests, leaves the cluster and makes {@link #run} return. Any thread. */
     @Override
     public void leave() {
         boolean first = asked.compareAndSet(false, true);
@@ -412,7 +412,7 @@ final class WeirNode implements Rejoining.Node {
         }
     }
 
-    /** A node that the others have removed joins again once it has ended here. If something keeps it, it must not stay away for good. */
+    /** Bounds shutdown time. A removed node rejoins only after it stops, so a hang would keep it out forever. */
     private CompletionStage<Done> endInTime(Membership own) {
         long seconds = settings.shutdownGrace().toSeconds() + MAX_TO_END_SECONDS;
         CompletableFuture.delayedExecutor(seconds, SECONDS).execute(() -> {
@@ -444,7 +444,7 @@ final class WeirNode implements Rejoining.Node {
         });
     }
 
-    /** All that others rely on is done by then: an actor or a stream that does not end is not to keep the process. */
+    /** All work that other nodes rely on is done, so a stuck actor or stream must not prevent exit. */
     private static Done endAnyway(Membership own) {
         LOG.info("stopped; some threads had not finished after {} s, which is harmless", LAST_GRACE_SECONDS);
         LOG.debug("threads that had not finished:{}\n{}", BusyThreads.told(), own.actors());

@@ -6,11 +6,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where what is too slow for a loop is computed: password hashes, signatures. As many threads as cores, and a queue that is
- * short enough that whoever is in it is still waited for; what does not fit is rejected.
+ * The pool for work too slow for an event loop: password hashes and signatures. It has one thread per core and a queue
+ * short enough for tasks to run before their requests time out. Excess tasks are rejected.
  */
 final class Workers {
-    /** At 50 ms for a password the last one waits for some 1.6 s, a third of what an exchange may wait. */
+    /** At 50 ms per password the last task waits about 1.6 s, a third of the time an exchange may wait. */
     private static final int WAITING_PER_CORE = 32;
 
     private Workers() {}

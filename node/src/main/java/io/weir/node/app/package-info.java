@@ -1,6 +1,4 @@
-/**
- * Wiring, settings, command line, main. Sees everything; nothing sees it.
- */
+/** Wiring, settings, command line and main. May depend on any package; none depends on it. */
 @NullMarked
 package io.weir.node.app;
 

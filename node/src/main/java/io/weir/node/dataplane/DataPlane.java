@@ -41,8 +41,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data plane of a node, wired in one place: as many loops as cores, each with sockets, exchanges and connections of
- * its own; they share the snapshot and nothing else. Thread-safe.
+ * Wires a node's data plane: one event loop per core, each with its own sockets, exchanges and connections. Loops share
+ * only the snapshot. Thread-safe.
  */
 public final class DataPlane implements Observations, Probes {
     private static final long LOOK_MILLIS = 5;
@@ -93,12 +93,12 @@ public final class DataPlane implements Observations, Probes {
     }
 
     /**
-     * @param loops event loops; usually one a core
+     * @param loops event loops, usually one per core
      * @param portOffset added to each listener's port
      */
     public record Settings(Transport transport, int loops, int portOffset) {}
 
-    /** @throws IllegalStateException when the transport that is asked for does not work here */
+    /** @throws IllegalStateException if the requested transport is unavailable */
     public static DataPlane start(
             Settings settings, Snapshots snapshots, EndpointPickers pickers, Recorder.Factory recorders, TlsPorts tls) {
         return new DataPlane(settings, snapshots, pickers, recorders, tls);
@@ -109,22 +109,22 @@ public final class DataPlane implements Observations, Probes {
         return transport.name();
     }
 
-    /** Who does the cryptography of TLS here, as shown to people. */
+    /** The display name of the TLS provider. */
     public String tls() {
         return tls.engine().text();
     }
 
-    /** Takes up files of listeners' TLS that have changed. Blocks: never on a loop. */
+    /** Reloads changed listener TLS files. Blocks; never call on an event loop. */
     public void refreshTls() {
         fronts.refresh();
     }
 
-    /** Opens the sockets that are new. Blocks: never on a loop. */
+    /** Opens the new sockets. Blocks; never call on an event loop. */
     public ListenerSet.Staged stage(List<Listener> wanted) {
         return listeners.stage(wanted);
     }
 
-    /** Where each listener listens, by name. */
+    /** Bound addresses by listener name. */
     public Map<String, InetSocketAddress> listening() {
         return listeners.listening();
     }
@@ -159,8 +159,8 @@ public final class DataPlane implements Observations, Probes {
     }
 
     /**
-     * Stops accepting, lets what is in flight end, and closes. Completes when nothing is left, at the latest after
-     * {@code grace}; what is in flight then is cut off. Never on a loop.
+     * Stops accepting and completes when in-flight exchanges finish. Any that remain after {@code grace} are aborted.
+     * Never call on an event loop.
      */
     public CompletionStage<Void> drain(Duration grace) {
         listeners.close();
@@ -195,7 +195,7 @@ public final class DataPlane implements Observations, Probes {
         traffic.forEach(one -> one.loop().events().execute(one::abort));
     }
 
-    /** Closes what is open and ends the loops; completes when their threads are done. Never on a loop. */
+    /** Closes everything and completes when the loop threads have exited. Never call on an event loop. */
     public CompletionStage<Void> stop() {
         listeners.close();
         abort();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Asks each loop what it has counted and adds it up. */
+/** Sums the endpoint observations of all event loops. */
 final class ObservationCollector {
     private ObservationCollector() {}
 

@@ -1,6 +1,4 @@
-/**
- * The data plane: all that carries traffic, on Netty's channels. Open {@link DataPlane} first.
- */
+/** The data plane, which carries all traffic on Netty channels. Start with {@link DataPlane}. */
 @NullMarked
 package io.weir.node.dataplane;
 

@@ -13,9 +13,9 @@ import io.weir.protocol.http.value.Cookies;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions first, then the balancing policy of the upstream. Keeps the turns of one loop. */
+/** Picks by session affinity, then by the upstream's balancer. Holds the state of one event loop. */
 final class BalancingPicker implements EndpointPicker, Balancer.Request {
-    // An upstream does not know its routes: hashing by route would send all to one endpoint, by any name.
+    // The route is not available here, and hashing by route would send everything to one endpoint anyway.
     private static final byte[] NO_ROUTE = new byte[0];
 
     private final CookieSigner signer;
@@ -28,7 +28,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
     private long key;
     private long random;
 
-    /** What the loop remembers of one upstream of one revision. */
+    /** This loop's balancing state for one upstream in one revision. */
     private static final class Turns {
         final EndpointPlan[] endpoints;
         final Balancer balancer;
@@ -126,10 +126,10 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
     }
 
     private static boolean excluded(long mask, int index) {
-        return (mask >>> index & 1) != 0; // Java shifts by index % 64: the fold that pick promises.
+        return (mask >>> index & 1) != 0; // Java shifts by index % 64, as pick specifies.
     }
 
-    /** A request without the key goes anywhere. */
+    /** A request without the key gets a random endpoint. */
     private long key(Turns state, CoreContext exchange) {
         KeyReader reader = state.key;
         if (reader != null) {

@@ -42,7 +42,7 @@ final class CompiledRouting implements Routing {
         return route == PathGuards.AMBIGUOUS ? ambiguousPath : plans[route];
     }
 
-    /** The route of the request that a preflight announces, if that route answers preflights. */
+    /** The route of the request that a preflight announces, if that route handles preflights. */
     private @Nullable RoutePlan announced(RequestHead head, RouteMatch match) {
         Preflight preflight = Preflight.of(head);
         RoutePlan plan = preflight == null ? null : find(preflight, match);

@@ -15,12 +15,12 @@ import io.weir.policy.api.DocumentFiles;
 import java.util.concurrent.Executor;
 
 /**
- * What the filters of a snapshot work with.
+ * The dependencies of a snapshot's filters.
  *
- * @param files what the document's {@code file:} references lead to
- * @param workers where what takes longer than a loop may (password hashes, signatures) is computed; bounded
- * @param caches the caches of this node, which outlive snapshots
- * @param providers what outlives snapshots about those who issue tokens
+ * @param files resolves the configuration's {@code file:} references
+ * @param workers a bounded pool for work too slow for an event loop (password hashes, signatures)
+ * @param caches this node's caches, which outlive snapshots
+ * @param providers token issuer state, which outlives snapshots
  */
 public record CompilerPorts(
         EndpointStatuses statuses,

@@ -4,7 +4,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 
-/** Answers every request with one problem: for a version that is not there, on a route that is for nobody. */
+/** Rejects every request with a fixed problem, e.g. for an unknown version or a route denied by default. */
 record DenyFilter(Problem problem) implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {

@@ -5,8 +5,8 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 
 /**
- * Takes the fields that tell backends who calls out of what clients send. Where some backends believe them, nobody may write
- * them from outside, also on routes that ask for no credential.
+ * Strips identity headers from client requests. Backends trust them, so clients must not set them on any route, even
+ * one without authentication.
  */
 final class DropFieldsFilter implements Filter {
     private final FieldName[] fields;

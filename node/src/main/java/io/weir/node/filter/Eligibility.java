@@ -4,11 +4,11 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.UpstreamPlan;
 
-/** Which endpoints may be used at all. */
+/** Decides which endpoints are eligible. */
 final class Eligibility {
     private Eligibility() {}
 
-    /** Fewer are usable than the panic threshold asks for: then the verdicts are more likely wrong than the endpoints. */
+    /** Whether usable endpoints are below the panic threshold, where the health checks are probably at fault. */
     static boolean panic(UpstreamPlan upstream) {
         int serving = 0;
         int usable = 0;
@@ -24,7 +24,7 @@ final class Eligibility {
         return (long) usable * 100 < (long) serving * upstream.model().health().panicPercent();
     }
 
-    /** Of the endpoint with this id, or -1. */
+    /** The index of the endpoint with this id, or -1. */
     static int indexOf(UpstreamPlan upstream, String id) {
         EndpointPlan[] endpoints = upstream.endpoints();
         for (int i = 0; i < endpoints.length; i++) {
@@ -35,7 +35,7 @@ final class Eligibility {
         return -1;
     }
 
-    /** Whether a session stays: the endpoint is there and usable, and is not drained in a way that moves sessions. */
+    /** Whether the endpoint exists, is usable and is not being drained of its sessions. */
     static boolean keepsSession(UpstreamPlan upstream, String id) {
         int index = indexOf(upstream, id);
         if (index < 0) {

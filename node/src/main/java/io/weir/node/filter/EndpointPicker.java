@@ -7,7 +7,7 @@ import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.FilterContext;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the endpoint of an attempt. One a loop (see {@link EndpointPickers}), only on that loop; never waits. */
+/** Chooses the endpoint of an attempt. Confined to one event loop (see {@link EndpointPickers}); never blocks. */
 public interface EndpointPicker {
     /**
      * The endpoint of the exchange's session while it can be used, else the balancer's choice; null when no endpoint can
@@ -21,7 +21,7 @@ public interface EndpointPicker {
     EndpointPlan pick(UpstreamPlan upstream, CoreContext exchange, LoopLoad load, long excludedMask, int random);
 
     /**
-     * The same for a connection that carries no requests: the balancer's choice.
+     * Picks the endpoint of a TCP connection, using only the balancer.
      *
      * @param client its address, 4 or 16 bytes
      */

@@ -2,7 +2,7 @@ package io.weir.node.filter;
 
 import io.weir.node.state.CookieSigner;
 
-/** Makes the pickers: one for each event loop, so that turns are kept without sharing. Thread-safe. */
+/** Creates one picker per event loop, so that balancing state is not shared. Thread-safe. */
 public final class EndpointPickers {
     private final CookieSigner signer;
 

@@ -12,8 +12,8 @@ import io.weir.protocol.http.value.MarkedTags;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In front of rules that change responses: entity tags name these rules, and clients that have a response of other rules get a new one
- * ({@link MarkedTags}). Backends see the tags that they know.
+ * Adds a digest of the response transformations to entity tags ({@link MarkedTags}), so that a client's copy made under
+ * other rules does not validate. Backends see their original tags.
  */
 public final class EntityTagFilter implements Filter {
     private static final FieldName IF_MODIFIED_SINCE = FieldName.of("if-modified-since");
@@ -47,11 +47,11 @@ public final class EntityTagFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    /** Conditions about the copy that a client has: only of one that these rules have made. */
+    /** Keeps cache validators only for copies made under these rules. */
     private void copies(FilterContext exchange) {
         String tags = exchange.request().header(IF_NONE_MATCH);
         if (tags == null) {
-            exchange.request().removeHeader(IF_MODIFIED_SINCE); // of which rules that copy is nobody knows
+            exchange.request().removeHeader(IF_MODIFIED_SINCE); // a date does not identify the rules
         } else if (!tags.strip().equals("*")) {
             MarkedTags known = MarkedTags.read(tags, digest);
             set(exchange, IF_NONE_MATCH, known.list());
@@ -60,7 +60,7 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    /** Parts of a copy that other rules have made are of no use. */
+    /** A range cannot extend a copy made under other rules. */
     private void parts(FilterContext exchange) {
         String tag = exchange.request().header(IF_RANGE);
         if (tag == null) {
@@ -73,7 +73,7 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    /** Conditions about the resource's state hold whatever the rules were. If-Match compares strongly (RFC 9110 §13.1.1). */
+    /** Preconditions on resource state are independent of the rules. If-Match compares strongly (RFC 9110 §13.1.1). */
     private static void state(FilterContext exchange, FieldName name) {
         String tags = exchange.request().header(name);
         if (tags == null || tags.strip().equals("*")) {

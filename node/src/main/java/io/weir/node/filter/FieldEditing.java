@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Puts several edits into one that has the effect of doing them one after the other. */
+/** Merges a sequence of header edits into one equivalent edit. */
 final class FieldEditing {
     private FieldEditing() {}
 
@@ -32,7 +32,7 @@ final class FieldEditing {
             add.remove(name);
             set.put(name, value);
         });
-        // Two values of one field in one line mean the same as two lines (RFC 9110 §5.3).
+        // A comma-joined value is equivalent to two header lines (RFC 9110 §5.3).
         second.add().forEach((name, value) -> add.merge(name, value, (one, other) -> one + ", " + other));
         return new FieldEdits(set, add, new ArrayList<>(remove.values()));
     }

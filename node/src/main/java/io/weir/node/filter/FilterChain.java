@@ -63,10 +63,10 @@ final class FilterChain implements PolicyModule.Gateway {
 
     private final Map<String, Policy> policies = new LinkedHashMap<>();
     private final Map<String, RateLimitTerms> limits = new HashMap<>();
-    /** One for all routes of a policy: what it concludes about a token it need not conclude again. */
+    /** Shared by all routes of a policy, so that they share cached token results. */
     private final Map<String, AuthenticateFilter> authenticate = new HashMap<>();
 
-    /** Likewise: an expression takes milliseconds to compile. */
+    /** Shared, because an expression takes milliseconds to compile. */
     private final Map<String, AccessDecision> decisions = new HashMap<>();
 
     /** By the names of a route's policies: most routes of a large configuration have the same few combinations. */
@@ -215,27 +215,27 @@ final class FilterChain implements PolicyModule.Gateway {
                 asked -> RefererFilter.of(of(List.copyOf(asked), Policy.Authenticate.class)));
     }
 
-    /** What these policies are; those that there are none of are left out. */
+    /** Resolves policy names, skipping unknown ones. */
     List<Policy> policies(List<String> names) {
         return of(names, Policy.class);
     }
 
-    /** What keeps requests away from a route with these policies. */
+    /** The policies among these that can reject requests. */
     Set<String> guards(List<String> names) {
         return set(names).guards;
     }
 
-    /** What lets others in than a route without these policies. */
+    /** The CORS policies among these, which open a route to other origins. */
     Set<String> opens(List<String> names) {
         return set(names).opens;
     }
 
-    /** The same of all policies there are. */
+    /** Like {@link #opens}, for all configured policies. */
     Set<String> opensAll() {
         return opensAll;
     }
 
-    /** Answers everything with the problem, so that pages that may read answers can read it. */
+    /** Rejects every request with the problem, readable by the origins that CORS allows. */
     Filter[] refusing(List<String> names, Problem problem) {
         List<Filter> filters = new ArrayList<>();
         of(names, BrowserPolicy.Cors.class).forEach(policy -> filters.add(new CorsFilter(policy)));
@@ -243,7 +243,7 @@ final class FilterChain implements PolicyModule.Gateway {
         return filters.toArray(Filter[]::new);
     }
 
-    /** The last of a route that answers by itself. */
+    /** Appends the final filters of a route with a fixed response. */
     Filter[] answering(Filter[] filters, List<String> names, Action.Respond answer) {
         List<Filter> all = new ArrayList<>(List.of(filters));
         of(names, CodingPolicy.Compress.class).stream()
@@ -258,9 +258,7 @@ final class FilterChain implements PolicyModule.Gateway {
                 policy.name(), name -> AuthenticateFilter.of(policy, consumers, ports, authentication));
     }
 
-    /**
-     * What takes out of requests for these hosts what their other routes ask for; routes with the same policies share it.
-     */
+    /** The filter that strips credentials meant for other routes of these hosts. Shared by routes with the same policies. */
     Optional<Filter> withheld(RouteFilters route) {
         if (route.targets().length == 0) {
             return Optional.empty();
@@ -294,7 +292,7 @@ final class FilterChain implements PolicyModule.Gateway {
         return FieldEditing.merge(all);
     }
 
-    /** Edits of the answer: those of the policies, then {@code own}. */
+    /** Edits of the response: those of the policies, then {@code own}. */
     FieldEdits response(List<String> names, FieldEdits own) {
         return own.isEmpty() ? set(names).response : responseEdits(names, own);
     }
@@ -310,7 +308,7 @@ final class FilterChain implements PolicyModule.Gateway {
         return FieldEditing.merge(all);
     }
 
-    /** What answers get that have no such field, unless {@code edits} have a say about it. */
+    /** Headers added to responses that lack them, unless {@code edits} affect them. */
     @SuppressWarnings("ReferenceEquality") // the edits of the set itself, without any of a route
     Map<String, String> missing(List<String> names, FieldEdits edits) {
         PolicySet set = set(names);
@@ -327,7 +325,7 @@ final class FilterChain implements PolicyModule.Gateway {
         return missing;
     }
 
-    /** What a version's own policies {@code headers} and its own edits say of answers, for those that are made of it. */
+    /** A version's response edits, from its {@code headers} policies and its own, for versions adapted from it. */
     FieldEdits responseOfOther(List<String> names, FieldEdits own) {
         List<FieldEdits> all = new ArrayList<>();
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.response()));
@@ -364,7 +362,7 @@ final class FilterChain implements PolicyModule.Gateway {
         return set;
     }
 
-    /** What policies mean together for each route that has them and nothing of its own. */
+    /** Precomputed results for a combination of policies, shared by routes without their own edits. */
     private static final class PolicySet {
         private final Map<Class<?>, List<?>> byKind = new HashMap<>();
         private boolean complete;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Looks up the addresses of endpoints when a revision is compiled. May block. */
 public interface HostResolver {
-    /** The platform's resolver; addresses in figures are not looked up. */
+    /** The system resolver. IP literals need no lookup. */
     HostResolver SYSTEM = host -> {
         try {
             return InetAddress.getByName(host);
@@ -15,7 +15,7 @@ public interface HostResolver {
         }
     };
 
-    /** Null when the name is not known now: connections to such an endpoint fail. */
+    /** Null if the name does not resolve; connections to that endpoint then fail. */
     @Nullable
     InetAddress resolve(String host);
 }

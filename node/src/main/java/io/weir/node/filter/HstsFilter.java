@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Tells browsers to come over HTTPS alone: in answers over TLS, never in others (RFC 6797 §7.2). */
+/** Adds {@code Strict-Transport-Security} to responses, over TLS only (RFC 6797 §7.2). */
 final class HstsFilter implements Filter {
-    /** What a backend says about it would be a second opinion, which browsers ignore or take over plain text. */
+    /** Removes the backend's header, which would be a duplicate or be sent over plaintext. */
     static final FieldEdits NOT_THE_BACKENDS = new FieldEdits(Map.of(), Map.of(), List.of("Strict-Transport-Security"));
 
     private final byte[] line;

@@ -7,8 +7,8 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 
 /**
- * Sends who came without TLS to the same place over HTTPS; nothing else of the route is asked. The place is made of the
- * host and path as they were read and normalised, so that nothing in it can end the line or name another host.
+ * Redirects plaintext requests to HTTPS and skips the rest of the route. The location is built from the normalised host
+ * and path, so it cannot inject a header or name another host.
  */
 final class HttpsRedirectFilter implements Filter {
     private static final Problem NO_HOST = Problem.of(400, "bad-request", "The request is malformed")

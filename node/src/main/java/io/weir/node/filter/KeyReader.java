@@ -11,8 +11,8 @@ import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Finds a request's key as bytes, without copying: {@link #array} has it at {@link #range}. A query parameter is taken
- * as it was sent, not decoded. Immutable.
+ * Locates a request's key without copying: it is at {@link #range} in {@link #array}. Query parameters are not decoded.
+ * Immutable.
  */
 final class KeyReader {
     /** The request has no such key. */
@@ -31,7 +31,7 @@ final class KeyReader {
         this.name = key.name().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @param routeKey the key where it is {@code route}; not to be modified */
+    /** @param routeKey the value for the {@code route} key; must not be modified */
     static KeyReader of(RequestKey key, byte[] routeKey) {
         return new KeyReader(key, routeKey);
     }
@@ -49,7 +49,7 @@ final class KeyReader {
         return switch (key.kind()) {
             case CONSUMER -> {
                 ConsumerPlan consumer = exchange.consumer();
-                // Somebody who is not identified is known by the address.
+                // Unauthenticated clients are keyed by address.
                 yield consumer == null ? exchange.head().clientAddress() : consumer.keyBytes();
             }
             case ADDRESS -> exchange.head().clientAddress();
@@ -62,7 +62,7 @@ final class KeyReader {
     /**
      * Start and end packed into one value, or {@link #NONE}.
      *
-     * @param array as {@link #array} has just given it
+     * @param array the latest result of {@link #array}
      */
     long range(FilterContext exchange, byte[] array) {
         return switch (key.kind()) {
@@ -77,7 +77,7 @@ final class KeyReader {
         };
     }
 
-    /** Empty: nobody is identified, or says no such thing in one value. */
+    /** Empty if the request is unauthenticated or the claim is not a single value. */
     private byte[] claim(FilterContext exchange) {
         Identity identity = exchange.identity();
         String text = identity == null ? "" : Claims.text(identity.claims(), key.name());

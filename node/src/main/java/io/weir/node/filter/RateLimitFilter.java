@@ -10,9 +10,9 @@ import io.weir.protocol.http.Problem;
 import java.util.Arrays;
 
 /**
- * Limit: takes a token of the key's bucket. Each answer says what is left (draft-ietf-httpapi-ratelimit-headers). A
- * request without the key (no such header, say) shares the bucket of all others without it. Where the node holds a
- * lease, nothing is allocated.
+ * Takes a token from the key's bucket and reports the remainder in each response
+ * (draft-ietf-httpapi-ratelimit-headers). Requests without the key share one bucket. Allocates nothing while the node
+ * holds a lease.
  */
 final class RateLimitFilter implements Filter {
     private static final Problem LIMITED = Problem.of(429, "rate-limited", "Too many requests");
@@ -22,13 +22,13 @@ final class RateLimitFilter implements Filter {
     private final KeyReader key;
     private final RateLimitTerms terms;
 
-    /** Of one loop, used within one call. */
+    /** Per-loop scratch space, valid within one call. */
     private static final class Scratch {
         final LimitAnswer answer = new LimitAnswer();
         final FieldLine line = new FieldLine();
     }
 
-    /** @param routeKey the key where {@code key} is {@code route} */
+    /** @param routeKey the value for the {@code route} key */
     RateLimitFilter(RequestKey key, RateLimitTerms terms, byte[] routeKey) {
         this.key = KeyReader.of(key, routeKey);
         this.terms = terms;
@@ -75,7 +75,7 @@ final class RateLimitFilter implements Filter {
         return nanos <= 0 ? 0 : (nanos - 1) / 1_000_000_000 + 1;
     }
 
-    /** Spells a field line as bytes without allocating. Scratch space of one loop. */
+    /** Builds a header line without allocating. One per event loop. */
     private static final class FieldLine {
         private byte[] bytes = new byte[256];
         private int length;
@@ -96,7 +96,7 @@ final class RateLimitFilter implements Filter {
             return this;
         }
 
-        /** @param value below 0 is spelled 0 */
+        /** @param value negative values are written as 0 */
         FieldLine number(long value) {
             room(Digits.MAX);
             length = Digits.write(bytes, length, Math.max(0, value));

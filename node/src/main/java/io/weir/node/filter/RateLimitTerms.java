@@ -7,14 +7,14 @@ import io.weir.policy.api.ConsumerPlan;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A limit and what is said about it: one for everybody, others for consumers with certain plans. Immutable. */
+/** A limiter with its precomputed headers and per-plan overrides. Immutable. */
 final class RateLimitTerms {
     final Limiter limiter;
 
-    /** A whole field line but its end: what the limit is. */
+    /** The header line that describes the limit, without the line ending. */
     final byte[] policyLine;
 
-    /** The beginning of the line that says what is left. */
+    /** The prefix of the header line that reports the remainder. */
     final byte[] lineStart;
 
     private final String[] plans;
@@ -31,7 +31,7 @@ final class RateLimitTerms {
                 .toArray(RateLimitTerms[]::new);
     }
 
-    /** @param consumer null: nobody is identified */
+    /** @param consumer null if unauthenticated */
     RateLimitTerms of(@Nullable ConsumerPlan consumer) {
         if (consumer != null) {
             for (int i = 0; i < plans.length; i++) {

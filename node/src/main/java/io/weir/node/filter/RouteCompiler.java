@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Compiles the routes and the versions of apis of one document. Used once. */
+/** Compiles the routes and API versions of one configuration. Single use. */
 final class RouteCompiler {
     private static final byte[] NO_LINES = new byte[0];
 
@@ -48,14 +48,14 @@ final class RouteCompiler {
     private final HeapGuard guard = HeapGuard.start();
     private final List<RoutePlan> plans = new ArrayList<>();
     private final List<RouteSpec> specs = new ArrayList<>();
-    /** By the numbers of {@link #plans}. */
+    /** Indexed like {@link #plans}. */
     private final List<GuardedRoute> guarded = new ArrayList<>();
 
     private final Map<Guarding, GuardedRoute> guardings = new HashMap<>();
     private final Map<GuardedRoute, GuardedRoute> guardedAlike = new HashMap<>();
     private final Map<Action, WeightedTargets> targets = new HashMap<>();
 
-    /** Most of many routes have one of a few. */
+    /** A cache key: most routes share one of a few combinations. */
     private record Guarding(List<String> policies, Action action) {}
 
     RouteCompiler(
@@ -78,7 +78,7 @@ final class RouteCompiler {
         return new CompiledRouting(table, guards, plans, ambiguousPath());
     }
 
-    /** Takes what {@link PathGuards} finds ambiguous. */
+    /** The route for paths that {@link PathGuards} finds ambiguous. */
     private RoutePlan ambiguousPath() {
         Problem problem = Problem.of(400, "ambiguous-path", "Ambiguous path")
                 .withDetail(
@@ -99,7 +99,7 @@ final class RouteCompiler {
                 null);
     }
 
-    /** Notes who is kept away from the route that comes next. */
+    /** Records the access restrictions of the next route. */
     private void guard(List<String> policies, Action action) {
         guarded.add(guardings.computeIfAbsent(new Guarding(policies, action), first -> {
             GuardedRoute route = guarded(chain.guards(policies), chain.opens(policies), action);
@@ -145,7 +145,7 @@ final class RouteCompiler {
                 null));
     }
 
-    /** A fixed answer is of the type that edits give it, if they do. */
+    /** Header edits may override the content type of a fixed response. */
     private static Action typed(Action action, FieldEdits edits) {
         if (!(action instanceof Action.Respond fixed)) {
             return action;
@@ -199,7 +199,7 @@ final class RouteCompiler {
         return version.adapt().isEmpty() ? own(api, version) : adapted(api, version);
     }
 
-    /** Clients see the version, backends the one at the end of its chain: so its edits count as well. */
+    /** Backends see the last version of the chain, so its edits apply too. */
     private RoutePlan adapted(Api api, Api.Version version) {
         List<Api.Version> chainOfVersions = api.chain(version);
         Api.Version end = chainOfVersions.get(chainOfVersions.size() - 1);
@@ -237,7 +237,7 @@ final class RouteCompiler {
                 version.name());
     }
 
-    /** With a look at how the version is named, where that is not its path. */
+    /** Adds a check of the requested version, unless versioning is by path. */
     private static Filter[] named(Api api, Api.Version version, Filter[] filters) {
         if (api.versioning().by() == Api.By.PATH) {
             return filters;
@@ -311,7 +311,7 @@ final class RouteCompiler {
         return missing;
     }
 
-    /** What the backends may make of a path. */
+    /** The path differences that the backends may ignore. */
     private Set<PathHandling.Aspect> ignored(Action.Forward forward) {
         Set<PathHandling.Aspect> ignored = EnumSet.noneOf(PathHandling.Aspect.class);
         for (Action.Target target : forward.targets()) {

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the filters of a route, or of a version of an API, are made from.
+ * The inputs for building the filters of a route or API version.
  *
  * @param policies names, in any order
- * @param hosts empty: any
- * @param adapted present when the version is an adaptation of another one
- * @param behind policies of that other version, of which those count that shape messages
+ * @param hosts empty for any
+ * @param adapted present if the version is adapted from another
+ * @param behind that other version's policies; only those that transform messages apply
  */
 record RouteFilters(
         FilterChain chain,

@@ -21,9 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Turns a valid document into a snapshot. May block on name resolution, so never on an event loop. Thread-safe.
- */
+/** Compiles a valid configuration into a snapshot. May block on DNS, so must not run on an event loop. Thread-safe. */
 public final class SnapshotCompiler {
     private final CompilerPorts ports;
     private final AuthenticationState authentication;

@@ -15,9 +15,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Learned sessions: fixes the upstream, then the endpoint that the session's owner knows for the key. Only the first
- * request of a session, or the first after its endpoint was lost, waits for the owner. A request without the key is
- * balanced.
+ * Key-based session affinity: selects the upstream, then the endpoint assigned by the session's owner node. Only a
+ * session's first request, or the first after losing its endpoint, waits for the owner. Requests without the key are
+ * balanced normally.
  */
 final class StickyFilter implements Filter {
     static final int MAX_KEY_BYTES = 512;
@@ -61,15 +61,15 @@ final class StickyFilter implements Filter {
         EndpointPlan proposed = exchange.propose(upstream);
         if (proposed == null) {
             if (cached != null) {
-                exchange.stickTo(cached); // perhaps it drains and nobody else can take the session
+                exchange.stickTo(cached); // it may be draining with no other endpoint available
             }
-            return Outcome.CONTINUE; // otherwise the balancer will find nobody either and say so
+            return Outcome.CONTINUE; // otherwise the balancer reports that there is no endpoint
         }
         assign(exchange, upstream, key, proposed.id(), cached, true);
         return Outcome.WAIT;
     }
 
-    /** When the owner holds on to an endpoint that is lost here, it is told so, once. */
+    /** If the owner returns an endpoint that is unusable here, reports that to it once. */
     private void assign(
             CoreContext exchange,
             UpstreamPlan upstream,
@@ -96,7 +96,7 @@ final class StickyFilter implements Filter {
         }
         int start = KeyReader.start(range);
         int end = KeyReader.end(range);
-        // Clients decide how long a key is, and nodes remember very many.
+        // Clients control the key length, and nodes store many keys.
         return end - start <= MAX_KEY_BYTES
                 ? new String(array, start, end - start, StandardCharsets.ISO_8859_1)
                 : "sha256:" + HexFormat.of().formatHex(Sha256.scratch(array, start, end));

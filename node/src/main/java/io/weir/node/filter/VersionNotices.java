@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the answers of an api's version say about its age: {@code Deprecation} (RFC 9745), {@code Sunset} (RFC 8594) and
- * a {@code Link} to the successor (RFC 5829). Dates begin at midnight UTC.
+ * The lifecycle headers of an API version: {@code Deprecation} (RFC 9745), {@code Sunset} (RFC 8594) and a {@code Link}
+ * to the successor (RFC 5829). Dates mean midnight UTC.
  */
 final class VersionNotices {
     private VersionNotices() {}
 
-    /** Ready field lines; empty for a version that is neither deprecated nor about to end. */
+    /** Encoded header lines; empty if the version has neither deprecation nor sunset. */
     static byte[] lines(Api api, Api.Version version) {
         StringBuilder lines = new StringBuilder();
         version.deprecated().ifPresent(date -> lines.append("Deprecation: @")
@@ -32,7 +32,7 @@ final class VersionNotices {
         return lines.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The field of requests by which the api's versions are told apart, on which so all its answers depend. */
+    /** The request header that selects the version, on which all responses therefore vary. */
     static Optional<String> varies(Api api) {
         return switch (api.versioning().by()) {
             case HEADER -> Optional.of(api.versioning().name());
@@ -58,7 +58,7 @@ final class VersionNotices {
                         .findFirst());
     }
 
-    /** Where the successor is reached; a version in a header or a media type has no place of its own. */
+    /** The successor's URL. Versions selected by header or media type have no URL of their own. */
     private static String place(Api api, Api.Version version) {
         String path = api.path();
         return switch (api.versioning().by()) {
@@ -73,7 +73,7 @@ final class VersionNotices {
         return begin(api) + "/" + version.name();
     }
 
-    /** The api's path without a slash at its end. */
+    /** The API's path without a trailing slash. */
     static String begin(Api api) {
         String path = api.path();
         return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;

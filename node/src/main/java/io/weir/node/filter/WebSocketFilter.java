@@ -6,7 +6,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 
-/** Refuses WebSockets, or says how long they may last. */
+/** Rejects WebSocket upgrades or sets their timeouts. */
 record WebSocketFilter(WebSocketPolicy policy) implements Filter {
     private static final Problem REFUSED = Problem.of(403, "websocket-refused", "WebSocket not allowed");
 

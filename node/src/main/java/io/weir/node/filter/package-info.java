@@ -1,6 +1,4 @@
-/**
- * The filters a route is made of, and the compiler from document to snapshot. Sees {@code state} and {@code decide}.
- */
+/** Route filters and the compiler from configuration to snapshot. Depends on {@code state} and {@code decide}. */
 @NullMarked
 package io.weir.node.filter;
 

@@ -28,8 +28,8 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls with the JDK's client: HTTP/2 where a server offers it over TLS, else HTTP/1.1; certificates and names verified;
- * no redirect followed, no cookie kept. One client, with its connections, for each set of trusted certificates.
+ * Outbound calls with the JDK client: HTTP/2 if offered over TLS, otherwise HTTP/1.1. Verifies certificates and host
+ * names, follows no redirects and keeps no cookies. One client and connection pool per set of trusted CAs.
  */
 public final class OutboundCalls implements HttpCalls {
     private static final Duration CONNECT = Duration.ofSeconds(3);
@@ -41,7 +41,7 @@ public final class OutboundCalls implements HttpCalls {
     @Override
     public CompletionStage<Reply> send(Call call) {
         HttpClient known = clients.getIfPresent(call.trust());
-        // Making one takes longer than a loop may.
+        // Creating a client is too slow for an event loop.
         return known == null
                 ? CompletableFuture.supplyAsync(() -> client(call.trust())).thenCompose(made -> send(made, call))
                 : send(known, call);
@@ -55,7 +55,7 @@ public final class OutboundCalls implements HttpCalls {
         }
     }
 
-    /** The client's own timeout ends with the answer's head; ours is for all of it, and lets go of the connection. */
+    /** The client's timeout covers only the response head. This one covers the body and releases the connection. */
     private static CompletionStage<Reply> bounded(Call call, CompletableFuture<HttpResponse<byte[]>> exchange) {
         CompletableFuture<Reply> reply =
                 exchange.thenApply(answer -> new Reply(answer.statusCode(), fields(answer.headers()), answer.body()));
@@ -102,7 +102,7 @@ public final class OutboundCalls implements HttpCalls {
         return builder.build();
     }
 
-    /** TLS that believes the given certificates and nobody else's. */
+    /** A TLS context that trusts only the given certificates. */
     private static final class TrustedServers {
         private TrustedServers() {}
 
@@ -125,7 +125,7 @@ public final class OutboundCalls implements HttpCalls {
         }
     }
 
-    /** Collects an answer's body up to a bound; more is a failure, and the rest is not read. */
+    /** Collects a response body; fails and stops reading at the size limit. */
     private static final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
         private final int mostBytes;
         private final ByteArrayOutputStream collected = new ByteArrayOutputStream();

@@ -1,6 +1,6 @@
 /**
- * Asks other servers over HTTP for the filters: identity providers, deciders. Sees {@code state} only. Open {@link
- * io.weir.node.outbound.OutboundCalls} first.
+ * HTTP calls from filters to identity providers and auth servers. Depends only on {@code state}. Start with {@link
+ * io.weir.node.outbound.OutboundCalls}.
  */
 @NullMarked
 package io.weir.node.outbound;

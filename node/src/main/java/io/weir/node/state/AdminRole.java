@@ -3,21 +3,21 @@ package io.weir.node.state;
 import io.weir.config.model.EnumWords;
 import java.util.Optional;
 
-/** What somebody may do over the admin API. Each role may do what those before it may. */
+/** Admin API roles. Each includes the permissions of those before it. */
 public enum AdminRole {
-    /** Look. */
+    /** Read-only access. */
     VIEWER,
-    /** Also act on what runs: drain, revoke. */
+    /** Also operational actions: drain, revoke. */
     OPERATOR,
-    /** Also change the document, certificates and tokens. */
+    /** Also changes to the configuration, certificates and tokens. */
     ADMIN;
 
-    /** Whether it may do what needs {@code needed}. */
+    /** Whether this role includes {@code needed}. */
     public boolean mayDo(AdminRole needed) {
         return compareTo(needed) >= 0;
     }
 
-    /** As it is written: {@code viewer}. */
+    /** The external name, e.g. {@code viewer}. */
     public String word() {
         return EnumWords.of(this);
     }

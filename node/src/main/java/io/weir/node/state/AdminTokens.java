@@ -7,38 +7,38 @@ import java.util.concurrent.CompletionStage;
 
 /** The tokens of the admin API, the same on all nodes. Thread-safe, never blocks. */
 public interface AdminTokens {
-    /** Ids of the tokens in the nodes' own files begin so; the node's name follows. */
+    /** The id prefix of the nodes' file tokens, followed by the node name. */
     String NODE_ID = "node-";
 
-    /** What the holder of such a token is called. */
+    /** The holder name of a node's file token. */
     String NODE_HOLDER = "admin";
 
     /**
-     * Makes a token. Completes when every member knows it, or after a second.
+     * Creates a token. Completes when every member has it, or after a second.
      *
-     * @param by who makes it
+     * @param by the creator
      */
     CompletionStage<Issued> create(String name, AdminRole role, Optional<Instant> expires, String by);
 
-    /** From the moment that a node is in {@link Spread#applied} it refuses the token. */
+    /** Revokes a token. Nodes in {@link Spread#applied} already reject it. */
     CompletionStage<Spread> revoke(String id);
 
-    /** The token that this secret is, if it is valid at {@code now}; in a time that tells nothing about the secret. */
+    /** The token with this secret, if valid at {@code now}. Compares in constant time. */
     Optional<Token> find(String secret, Instant now);
 
-    /** The token with this secret that has expired: it lets nobody in. */
+    /** The expired token with this secret, which grants no access. */
     Optional<Token> expired(String secret, Instant now);
 
-    /** All there are, expired ones too until they are forgotten. */
+    /** All tokens, including expired ones not yet deleted. */
     List<Token> list();
 
     /** Whether this node has everything that a majority of the members has. */
     boolean caughtUp();
 
     /**
-     * @param name for people, the history and the audit log
-     * @param by who made it; of a node's own the node
-     * @param lastUsed to some minutes; empty: never
+     * @param name shown to operators and recorded in the history and audit log
+     * @param by the creator; the node, for a file token
+     * @param lastUsed accurate to a few minutes; empty if never used
      */
     record Token(
             String id,
@@ -49,7 +49,7 @@ public interface AdminTokens {
             String by,
             Optional<Instant> lastUsed) {}
 
-    /** @param secret told once and never again */
+    /** @param secret returned only once */
     record Issued(Token token, String secret, Spread spread) {
         @Override
         public String toString() {

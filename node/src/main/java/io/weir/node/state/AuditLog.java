@@ -5,28 +5,28 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** What was done over the admin API, and tried: only ever added to. Thread-safe, never blocks. */
+/** The append-only log of admin API actions and attempts. Thread-safe, never blocks. */
 public interface AuditLog {
-    /** Completes when it is written down. */
+    /** Completes when the event is recorded. */
     CompletionStage<Noted> note(Event event);
 
     /**
-     * Entries of all nodes that are still held in memory, the oldest first.
+     * The in-memory entries of all nodes, oldest first.
      *
-     * @param after an entry's id, or a time as such an id begins: {@code 2027-01-31T00:00:00.000Z}
+     * @param after an entry id or its time prefix, e.g. {@code 2027-01-31T00:00:00.000Z}
      */
     List<Entry> read(String after, Predicate<Entry> wanted, int most);
 
     /**
-     * @param who the caller's name; empty: nobody that is known
-     * @param role the caller's; empty: none
-     * @param address where the request came from
+     * @param who the caller's name; empty if unknown
+     * @param role empty if none
+     * @param address the client address
      * @param resource path and query
-     * @param outcome status of the answer
-     * @param problem its problem's name; empty: none
-     * @param before the live revision when it began
-     * @param after and when it was answered
-     * @param changes what changed, one line each
+     * @param outcome the response status
+     * @param problem the problem name; empty if none
+     * @param before the live revision at the start
+     * @param after the live revision at the end
+     * @param changes one line per change
      */
     record Event(
             String who,
@@ -45,8 +45,8 @@ public interface AuditLog {
     }
 
     /**
-     * @param id the entry's; empty: it is not even on this node's disk
-     * @param replicated most members have it, on disk
+     * @param id the entry id; empty if even the local write failed
+     * @param replicated whether a majority has it on disk
      */
     record Noted(String id, boolean replicated) {}
 }

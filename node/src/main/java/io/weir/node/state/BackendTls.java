@@ -4,9 +4,9 @@ import io.weir.config.model.Endpoint;
 import io.weir.config.model.Upstream;
 import org.jspecify.annotations.Nullable;
 
-/** TLS to one endpoint, ready for use; the data plane knows what it is. Thread-safe. */
+/** An opaque handle to an endpoint's TLS setup, implemented by the data plane. Thread-safe. */
 public interface BackendTls {
-    /** Makes it, where blocking is allowed. Thread-safe. */
+    /** Builds handles. May block; thread-safe. */
     interface Compiler {
         /**
          * Null when the upstream is spoken to in plain text.

@@ -8,41 +8,41 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The certificates of this node to look at, and those that the cluster keeps to change. Never shows a key. Thread-safe. */
+/** Lists this node's certificates and manages those stored in the cluster. Never exposes keys. Thread-safe. */
 public interface CertificateDesk {
-    /** Those of the live document, then those that were uploaded and that it does not use; each by name. */
+    /** The configured certificates, then unused uploads; each group sorted by name. */
     List<Status> list();
 
     Optional<Status> find(String name);
 
     /**
-     * Keeps a certificate for the name in the whole cluster, in place of the one before.
+     * Stores or replaces a certificate cluster-wide.
      *
      * @param chain PEM
      * @param key PEM; may be the same text
-     * @param ocsp DER; empty: none
+     * @param ocsp DER; empty if none
      */
     CompletionStage<Outcome> upload(String name, String chain, String key, byte[] ocsp);
 
-    /** Forgets what was uploaded. */
+    /** Deletes an uploaded certificate. */
     CompletionStage<Outcome> remove(String name);
 
-    /** Orders one anew that the cluster orders, in a moment and whatever there is. */
+    /** Forces a prompt new order of an ACME certificate. */
     CompletionStage<Outcome> orderAnew(String name);
 
-    /** What clients of a document will stumble over with the certificates as they are now, one line each. */
+    /** Problems that clients would have with this configuration and the current certificates, one per line. */
     List<String> warnings(GatewayDocument document);
 
     /**
-     * A certificate, as it is on this node.
+     * A certificate's state on this node.
      *
-     * @param source where it comes from, e.g. {@code file:certs/shop.pem} or {@code uploaded}
-     * @param chain the leaf first; empty: there is none that can be used
+     * @param source e.g. {@code file:certs/shop.pem} or {@code uploaded}
+     * @param chain leaf first; empty if none is usable
      * @param since when it was read, uploaded or issued
-     * @param stapled whether clients are sent an OCSP response
-     * @param live whether the live document has it
-     * @param problem what should be looked after; empty: nothing
-     * @param order of one that the cluster orders itself
+     * @param stapled whether an OCSP response is stapled
+     * @param live whether the live configuration uses it
+     * @param problem a warning; empty if none
+     * @param order present for ACME certificates
      */
     record Status(
             String name,
@@ -59,24 +59,24 @@ public interface CertificateDesk {
     }
 
     /**
-     * How the ordering of a certificate goes, as most of the nodes know it.
+     * The replicated order status.
      *
-     * @param failures attempts since the last one that was good
-     * @param last when the last attempt began; empty: there was none
-     * @param next when the next one is due
-     * @param problem why the last one failed; empty: it did not
+     * @param failures attempts since the last success
+     * @param last when the last attempt began, if any
+     * @param next when the next is due
+     * @param problem why the last one failed; empty if it did not
      */
     record Order(OrderPhase phase, int failures, Optional<Instant> last, Instant next, String problem) {}
 
-    /** What became of a change. */
+    /** The result of a change. */
     sealed interface Outcome {
         /** @param everywhere whether every member has it on disk; the others get it when they can be reached */
         record Done(boolean everywhere) implements Outcome {}
 
-        /** It may not be used. The reason goes on after the certificate's name. */
+        /** The certificate is unusable. The reason is worded to follow its name. */
         record Refused(String reason) implements Outcome {}
 
-        /** The live document does not allow it. */
+        /** The change conflicts with the live configuration. */
         record InUse(String reason) implements Outcome {}
 
         record Unknown() implements Outcome {}
@@ -84,7 +84,7 @@ public interface CertificateDesk {
         /** The node has no cluster secret. */
         record NoSecret(String what) implements Outcome {}
 
-        /** No majority of the members confirmed it; it may hold later. */
+        /** No majority confirmed the change; it may still take effect. */
         record Unavailable(String reason) implements Outcome {}
     }
 }

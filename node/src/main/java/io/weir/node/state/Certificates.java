@@ -4,11 +4,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of the live document by name, as they are now: they change without a revision, when a file changes,
- * one is uploaded or renewed. Thread-safe, never blocks.
+ * The current certificates of the live configuration, by name. File changes, uploads and renewals update them without a
+ * new revision. Thread-safe, never blocks.
  */
 public interface Certificates {
-    /** There are none. */
     Certificates NONE = new Certificates() {
         @Override
         public @Nullable CertificateMaterial current(String name) {
@@ -29,18 +28,18 @@ public interface Certificates {
         }
     };
 
-    /** Null while there is none: not in the live document, or ordered and not yet issued. */
+    /** Null if not configured, or ordered but not yet issued. */
     @Nullable
     CertificateMaterial current(String name);
 
-    /** {@code listener} is told, on any thread, the name of each certificate that has changed since. */
+    /** Calls {@code listener} on any thread with the name of each certificate that changes. */
     void onChange(Consumer<String> listener);
 
-    /** What {@code /.well-known/acme-challenge/TOKEN} answers while a challenge is open (RFC 8555 §8.3), else null. */
+    /** The body for {@code /.well-known/acme-challenge/TOKEN} during a challenge (RFC 8555 §8.3), else null. */
     @Nullable
     String httpChallenge(String token);
 
-    /** What a handshake with ALPN {@code acme-tls/1} for {@code host} shows while one is open (RFC 8737), else null. */
+    /** The {@code acme-tls/1} certificate for {@code host} during a challenge (RFC 8737), else null. */
     @Nullable
     CertificateMaterial tlsChallenge(String host);
 }

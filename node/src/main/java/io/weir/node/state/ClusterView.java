@@ -9,18 +9,16 @@ public interface ClusterView {
     /** All members in the order of their addresses; without this node until it has begun to join. */
     List<Node> members();
 
-    /**
-     * Whether this node cannot reach a majority of the members: it serves with what it has, and the cluster takes no change through it.
-     */
+    /** Whether this node cannot reach a majority. It then serves with local state and accepts no changes. */
     boolean isolated();
 
-    /** Names of nodes that were removed because they could not be reached, but may serve on without hearing of changes. */
+    /** Names of nodes that were removed as unreachable but may still be serving stale state. */
     default CompletionStage<List<String>> cutOff() {
         return CompletableFuture.completedFuture(List.of());
     }
 
     /**
-     * An operator knows that such a node has ended, whose machine cannot tell.
+     * Records an operator's confirmation that such a node has stopped.
      *
      * @return whether there was one of that name
      */
@@ -28,16 +26,16 @@ public interface ClusterView {
         return false;
     }
 
-    /** Whether this node is a full member: up, not on its way out. */
+    /** Whether this node is up and not leaving. */
     boolean up();
 
     /**
-     * @param name the node's name; empty for a member that told none
-     * @param address where the other nodes reach it, {@code host:port}
+     * @param name empty if the member reported none
+     * @param address its cluster address, {@code host:port}
      * @param status {@code joining}, {@code up}, {@code leaving}, {@code exiting}, {@code down}, …
-     * @param reachable answers this node's heartbeats, or those of the members that watch it
-     * @param self this node
-     * @param leader the member that moves the others from one status to the next
+     * @param reachable whether it replies to heartbeats from this node or its other monitors
+     * @param self whether it is this node
+     * @param leader whether it is the cluster leader
      */
     record Node(String name, String address, String status, boolean reachable, boolean self, boolean leader) {}
 }

@@ -9,30 +9,30 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** The cluster's one configuration: how a change is proposed and what is live. Thread-safe; blocks only where said. */
+/** Reads and changes the cluster's configuration. Thread-safe; blocks only where noted. */
 public interface ConfigDesk {
-    /** Reads what may be proposed; the changed copy of a long text takes a fraction of the time. Blocks while it reads. */
+    /** Parses a configuration. An edited copy of a large text parses much faster than the original. Blocks. */
     ParseResult read(String text, String fileName);
 
     /**
-     * Proposes a new configuration to the cluster. Completes when every member has it live, or none has.
+     * Proposes a configuration. Completes when it is live on every member, or on none.
      *
-     * @param ifMatch the revision the change was made from; empty: whatever is live
+     * @param ifMatch the base revision; empty for any
      * @param dryRun stage everywhere, then discard
-     * @param author who, for the history
+     * @param author recorded in the history
      */
     CompletionStage<Outcome> put(Configuration configuration, OptionalLong ifMatch, boolean dryRun, String author);
 
-    /** What this node has live. */
+    /** This node's live configuration. */
     Live live();
 
     /** The revision that each reachable member has live, by node name. */
     CompletionStage<Map<String, Long>> revisions();
 
-    /** What this node still has of earlier revisions, the newest first. */
+    /** The revisions retained on this node, newest first. */
     CompletionStage<List<Revision>> history();
 
-    /** The text of one of them by its id; empty: there is none. */
+    /** The text of a retained revision; empty if unknown. */
     CompletionStage<Optional<String>> revision(String id);
 
     /** Whether this node has caught up with the cluster and may take traffic. */
@@ -41,25 +41,25 @@ public interface ConfigDesk {
     /** Why this node cannot use the cluster's revision, with its number; empty: it can, or has not tried yet. */
     String failure();
 
-    /** @param revision 0: no document yet */
+    /** @param revision 0 if there is no configuration yet */
     record Live(long revision, String hash, Configuration configuration) {
         public GatewayDocument document() {
             return configuration.document();
         }
     }
 
-    /** What a revision is to the live one. */
+    /** A revision's relation to the live one. */
     enum RevisionState {
         LIVE,
         EARLIER,
-        /** It was live on this node alone, while the cluster had others. */
+        /** It was live only on this node, in a divergent history. */
         APART
     }
 
-    /** One that is kept. */
+    /** A retained revision. */
     record Revision(String id, long number, RevisionState state, long atMillis, String author) {}
 
-    /** What became of a proposal. */
+    /** The result of a proposal. */
     sealed interface Outcome {
         /** @param changes one line each, e.g. {@code "route canary: changed"} */
         record Accepted(long revision, String hash, List<String> changes) implements Outcome {}
@@ -74,9 +74,9 @@ public interface ConfigDesk {
         record Unavailable(String reason) implements Outcome {}
 
         /**
-         * Nobody can tell whether it was made.
+         * It is unknown whether the change was applied.
          *
-         * @param before the revision that was live when it was proposed: if that is still live, nothing was changed
+         * @param before the revision that was live at the proposal; if it still is, nothing changed
          */
         record Unknown(long before, String reason) implements Outcome {}
     }

@@ -1,13 +1,13 @@
 package io.weir.node.state;
 
-/** Why a connection was not taken on; the words are those of the listener and its {@code limits}. */
+/** Why a connection was rejected. The names match the listener's settings and {@code limits}. */
 public enum ConnectionRefusal {
-    /** The listener has as many as it may have. */
+    /** The listener's connection limit was reached. */
     CONNECTIONS,
-    /** Its address has as many as it may have. */
+    /** The per-address connection limit was reached. */
     CONNECTIONS_PER_ADDRESS,
-    /** Its address opens them too fast. */
+    /** The per-address connection rate was exceeded. */
     NEW_CONNECTIONS_PER_ADDRESS,
-    /** A PROXY header was due, and the peer may send none, or what came is none. */
+    /** A PROXY header was required, but the peer is untrusted or sent no valid one. */
     PROXY_PROTOCOL
 }

@@ -7,7 +7,7 @@ public interface CookieSigner {
     /** A cookie value (token characters only) that names the endpoint. */
     String sign(String upstream, String endpoint);
 
-    /** The endpoint named by a value signed with a key that the cluster knows, or null. */
+    /** The endpoint in a cookie signed with one of the cluster's keys, or null. */
     @Nullable
     String verify(String upstream, String value);
 }

@@ -21,7 +21,7 @@ public record EndpointPlan(
         EndpointStatus status,
         UpstreamProtocol protocol,
         @Nullable BackendTls tls) {
-    /** Spoken to in HTTP/1.1 and plain text. */
+    /** A plaintext HTTP/1.1 endpoint. */
     public EndpointPlan(String upstream, String id, InetSocketAddress address, int weight, EndpointStatus status) {
         this(upstream, id, address, weight, status, UpstreamProtocol.HTTP_1_1, null);
     }

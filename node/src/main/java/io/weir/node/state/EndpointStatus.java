@@ -1,8 +1,8 @@
 package io.weir.node.state;
 
 /**
- * What the cluster thinks of one endpoint (the {@code Verdicts} port). Written by the control plane, read by every loop.
- * Lives in {@link EndpointStatuses}, so it survives a change of the document. Thread-safe.
+ * An endpoint's cluster-wide status. Written by the control plane, read by every loop. Held in {@link
+ * EndpointStatuses}, so it survives configuration changes. Thread-safe.
  */
 public final class EndpointStatus {
     private final String upstream;
@@ -32,7 +32,7 @@ public final class EndpointStatus {
         return slot;
     }
 
-    /** Healthy and not ejected, by the cluster's verdict. */
+    /** Whether the cluster considers it healthy and not ejected. */
     public boolean usable() {
         return usable;
     }
@@ -42,12 +42,12 @@ public final class EndpointStatus {
         return draining;
     }
 
-    /** It is draining, and clients that are bound to it go elsewhere if anybody else can take them. */
+    /** Whether it is draining and bound clients move to another endpoint, if one is available. */
     public boolean movesSessions() {
         return movesSessions;
     }
 
-    /** Exchanges under way from all other nodes, as last gossiped. */
+    /** In-flight exchanges from all other nodes, as last gossiped. */
     public int remoteInFlight() {
         return remoteInFlight;
     }

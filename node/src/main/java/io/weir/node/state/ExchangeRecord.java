@@ -46,7 +46,7 @@ public class ExchangeRecord implements FilterContext.Log {
     public int requestIdLength;
     /** The request head was complete. */
     public long startNanos;
-    /** The last attempt was written to the endpoint. */
+    /** When the last attempt was written to the endpoint. */
     public long upstreamStartNanos;
     /** The response head arrived from the endpoint. */
     public long upstreamHeadNanos;

@@ -6,18 +6,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
- * Whether what this node knows of the cluster may be out of date, because the node was away: frozen, paused with its machine, or
- * without a turn for long. The control plane moves a time on while the node runs; a node that was away finds that time in the past with
- * its first request, before any other thread has noticed. Thread-safe; nothing takes a lock.
+ * Tracks whether this node's cluster state may be stale because it was frozen, suspended or starved of CPU. The control
+ * plane keeps extending a deadline, so the first request after a pause finds it expired before any other thread
+ * notices. Thread-safe and lock-free.
  */
 public final class Freshness {
     private static final long CENTURY = 100L * 365 * 24 * 3600 * 1_000_000_000L;
 
-    /** What is answered when a node cannot catch up in time. */
+    /** Returned when the node cannot catch up in time. */
     public static final Problem OUT_OF_DATE =
             Problem.of(503, "node-out-of-date", "This node has not caught up with the cluster; try another node");
 
-    /** Of what nobody else can change. */
+    /** For state that no other node can change. */
     public static final Freshness LASTING = new Freshness();
 
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
@@ -31,14 +31,14 @@ public final class Freshness {
         return nowNanos - until > 0;
     }
 
-    /** What is done after a wait. */
+    /** Runs after a wait. */
     @FunctionalInterface
     public interface Continuation {
-        /** @param current whether the node has caught up; if not, that took too long */
+        /** @param current true if the node has caught up, false on timeout */
         void run(boolean current);
     }
 
-    /** Runs {@code then} by {@code executor} when the node has caught up, or when that takes too long. */
+    /** Runs {@code then} on {@code executor} when the node has caught up or the wait times out. */
     public void await(long nowNanos, Executor executor, Continuation then) {
         waiting.add(new Waiting(nowNanos, () -> executor.execute(() -> then.run(!isStale(System.nanoTime())))));
         if (ended) {
@@ -46,13 +46,13 @@ public final class Freshness {
         }
     }
 
-    /** What is known now holds until then; whoever waits goes on. */
+    /** Marks the state as current until this time and releases all waiters. */
     public void extend(long untilNanos) {
         until = untilNanos;
         release();
     }
 
-    /** Those that have waited since before this time wait no longer. */
+    /** Times out the waiters that started before this time. */
     public void giveUp(long sinceNanos) {
         for (Waiting first = waiting.peek(); first != null; first = waiting.peek()) {
             if (first.sinceNanos - sinceNanos > 0) {
@@ -64,7 +64,7 @@ public final class Freshness {
         }
     }
 
-    /** The node ends: it will not catch up any more. */
+    /** Called on shutdown, after which the node never catches up. */
     public void end() {
         ended = true;
         release();

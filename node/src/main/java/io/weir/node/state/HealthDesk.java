@@ -6,24 +6,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What the admin API asks about endpoints, and tells. Thread-safe. */
+/** Endpoint health and draining for the admin API. Thread-safe. */
 public interface HealthDesk {
-    /** This node's verdicts on every endpoint of the live document. */
+    /** This node's health status for every live endpoint. */
     List<EndpointHealth> endpoints();
 
-    /** Sixteen hex digits over this node's verdicts. */
+    /** A 16-digit hex hash of this node's health statuses. */
     String viewHash();
 
     /** The hash each node last reported, by node name; equal hashes mean that the nodes agree. */
     Map<String, String> viewHashes();
 
-    /** Starts or ends draining on all nodes. Completes with how far that has come; empty: there is no such endpoint. */
+    /** Starts or stops draining on all nodes. Completes with the replication result; empty for an unknown endpoint. */
     CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, Drain drain);
 
     /**
-     * @param inFlight exchanges under way in the whole cluster, as last gossiped
+     * @param inFlight cluster-wide in-flight exchanges, as last gossiped
      * @param probers names of the members that probe it
-     * @param reasons why it is not usable or drains; empty otherwise
+     * @param reasons why it is unusable or draining; otherwise empty
      */
     record EndpointHealth(
             String upstream,

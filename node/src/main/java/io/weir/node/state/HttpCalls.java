@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Asks other servers over HTTP: identity providers, deciders. Never on a request's usual path. Thread-safe. */
+/** An HTTP client for identity providers and authorization services. Not used on the hot path. Thread-safe. */
 public interface HttpCalls {
-    /** Never blocks; completes on any thread, exceptionally when there is no answer in time or it is too large. */
+    /** Never blocks. Completes on any thread, exceptionally on timeout or an oversized response. */
     CompletionStage<Reply> send(Call call);
 
     /**
-     * @param fields may be empty; {@code Host} and the length are added
+     * @param fields headers, possibly empty; {@code Host} and the length are added
      * @param body may be empty
      * @param timeout for the whole call
-     * @param mostBytes a longer answer is a failure
-     * @param trust whose certificates are believed (and nobody else's); empty: those that the system believes
+     * @param mostBytes the response size limit
+     * @param trust the only trusted CAs; empty for the system's
      */
     record Call(
             String method,
@@ -43,9 +43,9 @@ public interface HttpCalls {
     }
 
     /**
-     * Redirects are answers like others: nothing is followed.
+     * A response; redirects are not followed.
      *
-     * @param fields by name in lower case
+     * @param fields headers by lower-case name
      */
     record Reply(int status, Map<String, List<String>> fields, byte[] body) {
         public Reply {

@@ -1,12 +1,12 @@
 package io.weir.node.state;
 
-/** What an answer says about its limit. Mutable scratch space, one per loop or waiter. */
+/** The rate limit values reported in a response. Mutable scratch space, one per loop or waiter. */
 public final class LimitAnswer {
     private long remaining;
     private long resetNanos;
 
     /**
-     * @param newRemaining tokens that are left, as far as this node knows
+     * @param newRemaining this node's estimate of the tokens left
      * @param newResetNanos see {@link #resetNanos}
      */
     public void set(long newRemaining, long newResetNanos) {
@@ -18,7 +18,7 @@ public final class LimitAnswer {
         return remaining;
     }
 
-    /** Nanoseconds until a token is there again (denied) or the bucket is full (admitted). */
+    /** Nanoseconds until the next token (if denied) or until the bucket is full (if admitted). */
     public long resetNanos() {
         return resetNanos;
     }

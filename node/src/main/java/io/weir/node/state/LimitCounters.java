@@ -1,8 +1,8 @@
 package io.weir.node.state;
 
-/** What this node has done for limits, counted since it started. Thread-safe, cheap to read. */
+/** This node's rate limit counters since startup. Thread-safe and cheap to read. */
 public interface LimitCounters {
-    /** Asks sent to owners. */
+    /** Lease requests sent to owners. */
     long asks();
 
     /** Leases received. */
@@ -11,10 +11,10 @@ public interface LimitCounters {
     /** Tokens of those leases. */
     long tokensGranted();
 
-    /** Owners' answers that nothing more was to be had for a while. */
+    /** Replies reporting that no tokens are available for a while. */
     long refusals();
 
-    /** Owners' answers that came too late, twice, or from an owner that is outdated. */
+    /** Replies that were late, duplicated or from an outdated owner. */
     long grantsIgnored();
 
     /** Requests that this node denied. */
@@ -23,9 +23,9 @@ public interface LimitCounters {
     /** Requests admitted from standing shares. */
     long admittedByShare();
 
-    /** Not a count but a state: partitions whose owner is missing now, so that shares are awake. */
+    /** Gauge: partitions whose owner is missing, so that shares are active. */
     long sharesAwake();
 
-    /** Not a count but a state: partitions that this node owns. */
+    /** Gauge: partitions that this node owns. */
     long partitionsOwned();
 }

@@ -4,13 +4,13 @@ import io.weir.config.model.Policy;
 import io.weir.protocol.admin.LimitView;
 import java.util.concurrent.CompletionStage;
 
-/** What the admin API asks about limits. Thread-safe. */
+/** Rate limit inspection for the admin API. Thread-safe. */
 public interface LimitQuery {
     /**
-     * The state of one bucket, as its owner knows it.
+     * Reads one bucket's state from its owner.
      *
      * @param key the bytes that requests are counted under
-     * @param keyText the same for people, for the answer
+     * @param keyText the key as shown in the response
      */
     CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText);
 }

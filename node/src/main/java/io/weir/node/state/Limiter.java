@@ -2,16 +2,18 @@ package io.weir.node.state;
 
 import java.util.concurrent.Executor;
 
-/** The limit of one rate-limit policy, all keys: the data plane's side of the {@code LeaseDesk} port. Thread-safe. */
+/** The data plane's view of one rate-limit policy, for all keys. Thread-safe. */
 public interface Limiter {
     /**
-     * Takes one token of the bucket of {@code key[start, end)} if this node holds a lease (or a share) for it: a
-     * compare-and-set, no message. Fills {@code answer} for ADMITTED and DENIED. WAIT: the node holds nothing and does
-     * not know that nothing is to be had; call {@link #await}.
+     * Takes one token for {@code key[start, end)} from a local lease or share, by compare-and-set and without messages.
+     * Fills {@code answer} for ADMITTED and DENIED. On WAIT the node cannot decide locally; call {@link #await}.
      */
     Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer);
 
-    /** Asks the owner; {@code waiter} is called exactly once, on {@code loop}, within a bounded time. Copies the key. */
+    /**
+     * Requests tokens from the owner. Calls {@code waiter} exactly once, on {@code loop}, within a bounded time. Copies
+     * the key.
+     */
     void await(byte[] key, int start, int end, Executor loop, Waiter waiter);
 
     enum Admission {
@@ -20,7 +22,7 @@ public interface Limiter {
         WAIT
     }
 
-    /** Receives what became of a waiting request. */
+    /** Receives the decision on a waiting request. */
     interface Waiter {
         void decided(Admission admission, LimitAnswer answer);
     }

@@ -1,7 +1,7 @@
 package io.weir.node.state;
 
-/** One loop's own view of what is under way. Only on that loop. */
+/** One loop's in-flight counts. Confined to that loop. */
 public interface LoopLoad {
-    /** Exchanges of this loop under way at the endpoint. */
+    /** This loop's in-flight exchanges at the endpoint. */
     int inFlight(EndpointStatus endpoint);
 }

@@ -3,18 +3,18 @@ package io.weir.node.state;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What traffic showed, collected from the loops on a timer (data to control). */
+/** Passive health observations, which the control plane collects from the loops periodically. */
 public interface Observations {
-    /** Calls {@code sink} once, on any thread, with what happened since the last call. */
+    /** Calls {@code sink} once, on any thread, with the observations since the last call. */
     void collect(Consumer<List<EndpointObservation>> sink);
 
-    /** Called on a loop at once when an endpoint fails in traffic so often in a row that its upstream ejects it. */
+    /** Calls {@code listener} on a loop as soon as an endpoint reaches its consecutive-failure threshold. */
     void onConsecutiveFailures(Consumer<EndpointStatus> listener);
 
     /**
-     * @param inFlight under way on this node now
-     * @param successes and {@code failures}: ended since the last collection
-     * @param consecutiveFailures the longest current run of a loop
+     * @param inFlight currently on this node
+     * @param successes since the last collection, like {@code failures}
+     * @param consecutiveFailures the longest current run on any loop
      */
     record EndpointObservation(
             EndpointStatus endpoint, int inFlight, long successes, long failures, int consecutiveFailures) {}

@@ -1,9 +1,9 @@
 package io.weir.node.state;
 
-/** What became of the certificates that this node ordered for the cluster, since it started. Thread-safe. */
+/** Outcomes of this node's ACME orders since startup. Thread-safe. */
 public interface OrderCounters {
     long issued();
 
-    /** Attempts without a certificate. */
+    /** Failed attempts. */
     long failed();
 }

@@ -15,16 +15,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the cache of another node is asked.
+ * Connection settings for another node's cache.
  *
- * @param member by which members know one another, {@code host:port}
- * @param token what is to be shown there
+ * @param member its cluster address, {@code host:port}
+ * @param token the token to present
  */
 public record PeerPlan(String member, UpstreamPlan upstream, EndpointPlan endpoint, String token)
         implements PeerBook.CachePeer {
     private static final String NAME = "weir-peers";
 
-    /** Between nodes that are close: who does not answer soon is done without. */
+    /** Short, because peers are nearby and a slow one can be skipped. */
     private static final UpstreamTimeouts TIMEOUTS =
             new UpstreamTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(4), Duration.ofSeconds(10), Duration.ZERO);
 

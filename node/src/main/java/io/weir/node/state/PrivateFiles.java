@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that only the node's user may read (0600, folders 0700): they have hashes of passwords, tokens and the like. Where a
- * file system has no such permissions, whoever mounts it decides who reads it.
+ * Owner-only files (0600, directories 0700) for password hashes, tokens and the like. On file systems without POSIX
+ * permissions, the mount controls access.
  */
 public final class PrivateFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);
@@ -25,12 +25,12 @@ public final class PrivateFiles {
 
     private PrivateFiles() {}
 
-    /** With what to create {@code file}, so that there is no moment at which somebody else can open it. */
+    /** Creation attributes that make {@code file} private from the start. */
     public static FileAttribute<?>[] attributes(Path file) {
         return attributes(file, "rw-------");
     }
 
-    /** The same for a folder, or a file that is to be run. */
+    /** Creation attributes for a private directory or executable. */
     public static FileAttribute<?>[] executable(Path file) {
         return attributes(file, "rwx------");
     }
@@ -47,10 +47,7 @@ public final class PrivateFiles {
         return file.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /**
-     * Makes the folder, or takes the permissions of others from it and from all that is in it. What cannot be changed is
-     * logged and left.
-     */
+    /** Creates the directory, or recursively removes other users' permissions. Failures to change them are only logged. */
     public static void open(Path folder) throws IOException {
         Path parent = folder.toAbsolutePath().getParent();
         if (parent != null) {

@@ -1,16 +1,16 @@
 package io.weir.node.state;
 
-/** How often this node asked identity providers, since it started. Thread-safe. */
+/** This node's calls to identity providers since startup. Thread-safe. */
 public interface ProviderCounters {
-    /** Sets of keys that were fetched, from servers and files. */
+    /** Key sets fetched from servers and files. */
     long keysFetched();
 
-    /** Fetches of keys that failed. */
+    /** Failed key fetches. */
     long fetchesFailed();
 
-    /** Introspections that were answered. */
+    /** Introspections with a valid response. */
     long introspected();
 
-    /** Introspections that were not answered, or not in an understandable way. */
+    /** Introspections with no response or an invalid one. */
     long introspectionsFailed();
 }

@@ -5,23 +5,23 @@ import io.weir.policy.api.Purge;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** How the admin API purges. Thread-safe, never blocks. */
+/** Cache purging for the admin API. Thread-safe, never blocks. */
 public interface PurgeDesk {
-    /** Completes when no member gives what is meant any more, or after a second with those that do not. */
+    /** Completes when every member has applied the purge, or after a second with those that have. */
     CompletionStage<Purged> purge(Purge purge);
 
-    /** Purges that are kept for members that were away. */
+    /** The number of purges retained for absent members. */
     int count();
 
-    /** Whether this node knows all purges that a majority of the members has: else its caches are not used. */
+    /** Whether this node has all purges that a majority has. If not, its caches are bypassed. */
     boolean caughtUp();
 
-    /** The caches of this node. */
+    /** Statistics of this node's caches. */
     List<Caches.Figures> figures();
 
     /** See {@link Caches#find}. */
     List<Caches.Found> find(String url, int most);
 
-    /** How far a purge has come. */
+    /** A purge's id and replication result. */
     record Purged(String id, Spread spread) {}
 }

@@ -1,9 +1,6 @@
 package io.weir.node.state;
 
-/**
- * Where a loop tells what it did: one recorder a loop, called only on that loop, allocates nothing and never blocks.
- * Telemetry makes metrics and the access log of it.
- */
+/** Receives one loop's events for metrics and the access log. Called only on that loop; never allocates or blocks. */
 public interface Recorder {
     /** Records nothing. */
     Recorder NONE = exchange -> {};
@@ -11,46 +8,45 @@ public interface Recorder {
     /** At DONE, once for each exchange. {@code exchange} is reused afterwards: copy what is kept. */
     void exchangeEnded(ExchangeRecord exchange);
 
-    /** A WebSocket has begun; its exchange ends when it does. */
+    /** A WebSocket has opened; its exchange ends when it closes. */
     default void tunnelOpened(RoutePlan route) {}
 
-    /** Bytes have gone through an open one. */
+    /** Bytes have passed through a WebSocket. */
     default void tunnelMoved(RoutePlan route, long fromClient, long toClient) {}
 
-    /** One is over after so long. */
+    /** A WebSocket has closed after {@code nanos}. */
     default void tunnelEnded(RoutePlan route, long nanos) {}
 
     default void connectionOpened() {}
 
     default void connectionClosed() {}
 
-    /** A client's connection has turned out to speak HTTP/2, or such a one is closed. */
+    /** An HTTP/2 client connection has started or closed. */
     default void http2Connection(boolean opened) {}
 
-    /** A stream of one was opened, or is closed. */
+    /** An HTTP/2 client stream has opened or closed. */
     default void http2Stream(boolean opened) {}
 
-    /** The listener did not take a connection on. */
+    /** The listener rejected a connection. */
     default void connectionRefused(String listener, ConnectionRefusal why) {}
 
-    /** A client's TLS handshake at that listener is over. */
+    /** A client's TLS handshake has ended. */
     default void handshakeEnded(String listener, TlsHandshake how) {}
 
-    /** One to an endpoint is being opened, or closed. */
+    /** An upstream connection is opening or has closed. */
     default void upstreamConnection(EndpointPlan endpoint, boolean opened) {}
 
-    /** One with an endpoint is over: full, resumed or failed. */
+    /** An upstream TLS handshake has ended: full, resumed or failed. */
     default void backendHandshake(EndpointPlan endpoint, TlsHandshake how) {}
 
-    /** A connection of a tcp listener is on its way to an upstream. */
+    /** A TCP connection has been routed to an upstream. */
     default TcpMeter tcpBegun(String listener, String upstream) {
         return TcpMeter.NONE;
     }
 
-    /** A connection of a tcp listener is over, wherever it got. {@code record} is valid during the call only. */
+    /** A TCP connection has ended, at any stage. {@code record} is valid only during the call. */
     default void tcpEnded(TcpRecord record) {}
 
-    /** Makes the recorders. */
     interface Factory {
         /** @param loop index of the event loop, from 0 */
         Recorder forLoop(int loop);

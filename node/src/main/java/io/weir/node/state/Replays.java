@@ -3,26 +3,26 @@ package io.weir.node.state;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Whether a signed request came before, to whichever node: the data plane's side of what the nodes agree on. Thread-safe. */
+/** Cluster-wide replay detection for signed requests, as used by the data plane. Thread-safe. */
 public interface Replays {
-    /** What is known of a mark. */
+    /** The result of checking a mark. */
     enum Seen {
-        /** It is shown for the first time, and will never be again. */
+        /** First use; never returned twice for one mark. */
         FIRST,
         AGAIN,
-        /** Too few nodes that would know answer, or the request is older than what they know. */
+        /** Too few nodes replied, or the request predates their records. */
         UNKNOWN
     }
 
     /**
-     * What stands for one request, 128 bits of a hash.
+     * A 128-bit hash that identifies a request.
      *
-     * @param createdSeconds when the request was made, by its signature; Unix time
-     * @param latestSeconds how far ahead of this clock the clock may have been that said so
-     * @param untilSeconds from then on the request is refused without being asked about
+     * @param createdSeconds the signed creation time, in Unix seconds
+     * @param latestSeconds how far ahead the signer's clock may be
+     * @param untilSeconds after this the request is rejected without a check
      */
     record Mark(long high, long low, long createdSeconds, long latestSeconds, long untilSeconds) {}
 
-    /** Shows a mark; {@code then} is called once, on {@code loop}, within a bounded time, never within this call. */
+    /** Checks and records a mark. Calls {@code then} once, on {@code loop}, within a bounded time and never within this call. */
     void show(Mark mark, Executor loop, Consumer<Seen> then);
 }

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** How the admin API revokes. Thread-safe, never blocks. */
+/** Revocation management for the admin API. Thread-safe, never blocks. */
 public interface RevocationDesk {
     /**
-     * Completes when every member has it in force, or after a second with those that have. The same kind and value again
-     * renews it.
+     * Completes when every member has applied it, or after a second with those that have. Repeating it renews the
+     * revocation.
      *
-     * @param expires when it may be forgotten; empty: never
-     * @param by who revokes
+     * @param expires when it may be deleted; empty for never
+     * @param by the author
      */
     CompletionStage<Spread> revoke(Kind kind, String value, Optional<Instant> expires, String by);
 
-    /** Takes a revocation back. */
+    /** Cancels a revocation. */
     CompletionStage<Spread> restore(String id);
 
     Optional<Revocation> find(String id);
@@ -26,16 +26,15 @@ public interface RevocationDesk {
     String idOf(Kind kind, String value);
 
     /**
-     * In the order of ids.
+     * Lists revocations by id.
      *
-     * @param after the id to go on after; empty: from the first
+     * @param after the last id of the previous page; empty for the first
      */
     List<Revocation> list(Optional<Kind> kind, String after, int most);
 
-    /** All there are. */
     int count();
 
-    /** Whether tokens of the admin API may be revoked without this node knowing it. */
+    /** Whether this node may have missed revocations of admin tokens. */
     default Freshness freshness() {
         return Freshness.LASTING;
     }
@@ -43,6 +42,6 @@ public interface RevocationDesk {
     /** Whether this node has everything that a majority of the members has. */
     boolean caughtUp();
 
-    /** @param by who revoked it */
+    /** @param by the author */
     record Revocation(String id, Kind kind, String value, Instant at, Optional<Instant> expires, String by) {}
 }

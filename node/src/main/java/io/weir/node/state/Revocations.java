@@ -3,9 +3,8 @@ package io.weir.node.state;
 import io.weir.policy.api.Tenure;
 
 /**
- * What was revoked before its time, the same on all nodes. Thread-safe, never blocks; a look-up allocates nothing. While
- * {@link #version} stays, no answer changes from false to true: caches of verified credentials remember the version and
- * look again only when it has moved.
+ * Cluster-wide revocations. Thread-safe, never blocks; lookups do not allocate. Nothing becomes revoked while {@link
+ * #version} is unchanged, so credential caches recheck only when it changes.
  */
 public interface Revocations {
     /** Nothing is revoked. */
@@ -21,11 +20,11 @@ public interface Revocations {
         }
     };
 
-    /** What can be revoked, and what names it. */
+    /** The revocable kinds and their identifiers. */
     enum Kind {
         /** An API key: lower-case hex of its SHA-256. */
         API_KEY,
-        /** A key of signed requests, and all others of the same id: that id. */
+        /** All signing keys with an id: that id. */
         SIGNATURE_KEY,
         /** A consumer, with all its credentials: its name. */
         CONSUMER,
@@ -37,20 +36,20 @@ public interface Revocations {
 
     boolean isRevoked(Kind kind, String value);
 
-    /** When that was revoked last, Unix milliseconds; {@link Long#MIN_VALUE}: it is not. */
+    /** The latest revocation time in Unix milliseconds; {@link Long#MIN_VALUE} if not revoked. */
     default long revokedAtMillis(Kind kind, String value) {
         return isRevoked(kind, value) ? Long.MAX_VALUE : Long.MIN_VALUE;
     }
 
-    /** Rises with each revocation that becomes known here. */
+    /** Increases with each revocation that this node receives. */
     long version();
 
-    /** Whether something may be revoked that is not known here: then no credential is good. */
+    /** Whether revocations may be missing here. If so, no credential is accepted. */
     default Freshness freshness() {
         return Freshness.LASTING;
     }
 
-    /** Until that is revoked. */
+    /** Valid until the given value is revoked. */
     default Tenure tenure(Kind kind, String value) {
         return new Tenure() {
             @Override

@@ -12,18 +12,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to the requests of one route (or one version of an api), compiled.
+ * A compiled route or API version.
  *
- * @param id dense, from 0: the index into per-loop counters
- * @param name the route's name, or {@code api/version}
- * @param filters in the order of {@code docs/policies/README.md}; only what the route uses
- * @param targets for a forwarding route: upstreams by weight, else empty
- * @param request edits of the forwarded request: the route's own and those of its policies, merged
- * @param response the same for the answer
- * @param missing fields that an answer gets if it has none of that name; {@code Vary}, if its name is not in it
- * @param responseLines ready lines ({@code Name: value\r\n}) added to every answer besides {@code response}: the notices of
- *     a version; may be empty
- * @param parameterNames names of the path parameters in the order of {@link RouteMatch}
+ * @param id dense, from 0; indexes per-loop counters
+ * @param name the route name, or {@code api/version}
+ * @param filters those in use, in the order of {@code docs/policies/README.md}
+ * @param targets weighted upstreams; empty unless forwarding
+ * @param request the merged request edits of the route and its policies
+ * @param response the merged response edits
+ * @param missing response headers added only if absent; for {@code Vary}, if the value is absent
+ * @param responseLines further lines ({@code Name: value\r\n}) for every response: version notices; may be empty
+ * @param parameterNames path parameter names in {@link RouteMatch} order
  */
 public record RoutePlan(
         int id,

@@ -9,8 +9,8 @@ public interface Routing {
     Routing NONE = (head, match) -> null;
 
     /**
-     * The most specific route, or null. {@code match} is the caller's scratch space (one per connection) and receives
-     * the path parameters, or, when nothing matched, which methods the path would have had.
+     * The most specific route, or null. {@code match} is per-connection scratch space that receives the path parameters
+     * or, if nothing matched, the allowed methods.
      */
     @Nullable
     RoutePlan match(RequestHead head, RouteMatch match);

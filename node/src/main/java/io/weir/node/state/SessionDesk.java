@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Learned sessions: which endpoint a key belongs to, the same on every node. Thread-safe. */
 public interface SessionDesk {
-    /** The endpoint this node has cached for the key (and counts as used now), or null. No message. */
+    /** The locally cached endpoint for the key, or null. Counts as a use; sends no message. */
     @Nullable
     String cached(String upstream, String key);
 
     /**
-     * Compare-and-set at the owner: takes {@code proposed} if the key has no endpoint or has {@code lost}; answers the
-     * endpoint that holds. When no owner answers in time, {@code proposed}. Calls {@code then} once, on {@code loop}.
+     * Compare-and-set at the owner: assigns {@code proposed} if the key has no endpoint or has {@code lost}. Calls
+     * {@code then} once, on {@code loop}, with the resulting endpoint, or with {@code proposed} if the owner times out.
      */
     void assign(
             String upstream, String key, String proposed, @Nullable String lost, Executor loop, Consumer<String> then);

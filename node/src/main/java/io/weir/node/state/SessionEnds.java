@@ -3,13 +3,13 @@ package io.weir.node.state;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
-/** Ends sessions of browsers on all nodes, by names that {@link Revocations.Kind#SESSION} is looked up with. Thread-safe. */
+/** Ends browser sessions on all nodes, by their {@link Revocations.Kind#SESSION} names. Thread-safe. */
 public interface SessionEnds {
     /**
-     * Completes with whether it will hold on every node.
+     * Completes with whether the revocation will reach every node.
      *
-     * @param forget when no session of that name can be left
-     * @param by who ends it
+     * @param forget when all sessions of that name will have expired
+     * @param by the author
      */
     CompletionStage<Boolean> end(String name, Instant forget, String by);
 }

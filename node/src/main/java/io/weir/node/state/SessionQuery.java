@@ -3,8 +3,8 @@ package io.weir.node.state;
 import io.weir.protocol.admin.SessionsView;
 import java.util.concurrent.CompletionStage;
 
-/** What the admin API asks about learned sessions. Thread-safe. */
+/** Learned session inspection for the admin API. Thread-safe. */
 public interface SessionQuery {
-    /** @param most how many assignments are listed at the most; the count is of all */
+    /** @param most limits the listed assignments, but not the total count */
     CompletionStage<SessionsView> sessions(String upstream, int most);
 }

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One revision of the gateway document, compiled: everything a decision needs, immutable, shared by all loops.
+ * A compiled configuration revision. Immutable and shared by all loops.
  *
- * @param revision 0 before the first document; rises by one with every change
- * @param documentHash lower-case hex SHA-256 of the canonical document
- * @param tcp where connections of tcp listeners go, by the listener's name
+ * @param revision 0 before the first configuration; increases with every change
+ * @param documentHash lower-case hex SHA-256 of the canonical configuration
+ * @param tcp TCP routing by listener name
  */
 public record Snapshot(
         long revision,

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * How far a change has come that is to hold on every node.
+ * The replication result of a cluster-wide change.
  *
- * @param applied names of the nodes that said that it is in force there
- * @param missing names of the members that did not say so in time, and of nodes that were removed because they could not be reached, but may
- *     serve on; it reaches them when they can be reached
- * @param stored it is on disk here and on its way; false: it is lost
+ * @param applied nodes that confirmed it
+ * @param missing members that did not confirm in time, and removed nodes that may still be serving; they get it once
+ *     reachable
+ * @param stored whether it is on local disk and replicating; if false it is lost
  */
 public record Spread(List<String> applied, List<String> missing, boolean stored) {
     public Spread {
@@ -17,7 +17,7 @@ public record Spread(List<String> applied, List<String> missing, boolean stored)
         missing = List.copyOf(missing);
     }
 
-    /** Besides members, these nodes may serve without it. */
+    /** Adds non-members that may be serving without the change. */
     public Spread missingAlso(List<String> nodes) {
         return nodes.isEmpty()
                 ? this
@@ -30,7 +30,7 @@ public record Spread(List<String> applied, List<String> missing, boolean stored)
                         stored);
     }
 
-    /** It holds on every member, and nobody else serves. */
+    /** Whether every serving node has applied the change. */
     public boolean everywhere() {
         return stored && missing.isEmpty();
     }

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletionStage;
 /** Prepares a revision on this node without any effect on traffic: compiles it, binds new listeners. Thread-safe. */
 public interface Stager {
     /**
-     * Fails with a {@link StagingException} that says what cannot be done here.
+     * Fails with a {@link StagingException} that gives the cause.
      *
-     * @param decided the cluster has this revision live, and refusing it would only keep this node out: what is merely no
-     *     longer good, such as a certificate that has expired since, is no reason to
+     * @param decided the revision is already live in the cluster, so rejecting it would only exclude this node;
+     *     tolerate problems such as a certificate that has since expired
      */
     CompletionStage<Staged> stage(long revision, String documentHash, GatewayDocument document, boolean decided);
 
@@ -18,7 +18,7 @@ public interface Stager {
         /** Traffic uses it from now on. Does not fail. */
         void activate();
 
-        /** Gives back what was bound. */
+        /** Releases the bound sockets. */
         void discard();
     }
 }

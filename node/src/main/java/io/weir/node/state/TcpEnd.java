@@ -2,24 +2,24 @@ package io.weir.node.state;
 
 /** How a connection of a tcp listener ended; in metrics and the access log with hyphens. */
 public enum TcpEnd {
-    /** Both sides have said all they had to say. */
+    /** Both sides closed normally. */
     CLOSED,
-    /** The client broke it off. */
+    /** The client reset the connection. */
     CLIENT_RESET,
-    /** The endpoint broke it off. */
+    /** The endpoint reset the connection. */
     BACKEND_RESET,
-    /** Nothing came from either side for too long. */
+    /** The idle timeout expired. */
     IDLE,
-    /** The node stops. */
+    /** The node is stopping. */
     STOPPED,
     /** No endpoint could be reached. */
     CONNECT_FAILED,
-    /** All endpoints have as many connections as they may have. */
+    /** All endpoints are at their connection limit. */
     OVERLOADED,
     /** No endpoint can be used. */
     NO_ENDPOINT,
-    /** No upstream is for the name that the client asked for, or for none. */
+    /** No upstream matches the server name, or its absence. */
     NO_UPSTREAM,
-    /** What the client has to say first did not come in time, or makes no sense. */
+    /** The client's first bytes were late or malformed. */
     BAD_START
 }

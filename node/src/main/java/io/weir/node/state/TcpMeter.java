@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-/** Counts what goes through one connection of a tcp listener while it is open. Only on its loop; allocates nothing. */
+/** Counts the bytes of an open TCP connection. Confined to its loop; does not allocate. */
 public interface TcpMeter {
     /** Counts nothing. */
     TcpMeter NONE = new TcpMeter() {
@@ -20,6 +20,6 @@ public interface TcpMeter {
     /** To the client. */
     void out(int bytes);
 
-    /** It is no longer open. Once. */
+    /** Called once on close. */
     void closed();
 }

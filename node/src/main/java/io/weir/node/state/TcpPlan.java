@@ -4,18 +4,22 @@ import io.weir.node.decide.tls.NameTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a listener's connections go, compiled. Immutable.
+ * A TCP listener's compiled routing. Immutable.
  *
- * @param byName by the name that the client asks for in its TLS
- * @param otherwise all others; null: they are refused
+ * @param byName upstreams by SNI name
+ * @param otherwise the default; null to reject
  */
 public record TcpPlan(NameTable<UpstreamPlan> byName, @Nullable UpstreamPlan otherwise) {
-    /** Whether a client's hello is looked at, if it speaks TLS. */
+    /** Whether routing inspects the ClientHello. */
     public boolean readsNames() {
         return !byName.isEmpty();
     }
 
-    /** @param name in lower case; empty when the client asks for none. Null: it is refused */
+    /**
+     * The upstream, or null to reject.
+     *
+     * @param name the lower-case SNI name; empty if none
+     */
     public @Nullable UpstreamPlan choose(String name) {
         UpstreamPlan named = name.isEmpty() ? null : byName.find(name);
         return named == null ? otherwise : named;

@@ -3,8 +3,8 @@ package io.weir.node.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a connection of a tcp listener when it is over. Times are {@link System#nanoTime}; a step that was not
- * reached is 0. Valid only during {@link Recorder#tcpEnded}.
+ * A finished TCP connection. Times are {@link System#nanoTime} values, or 0 for steps not reached. Valid only during
+ * {@link Recorder#tcpEnded}.
  */
 public interface TcpRecord {
     String listener();
@@ -12,23 +12,23 @@ public interface TcpRecord {
     /** 4 or 16 bytes: the client's address, by a PROXY header if there was one. */
     byte[] clientAddress();
 
-    /** What the client asked for by SNI; empty when it did not, or nobody looked. */
+    /** The SNI name; empty if absent or not inspected. */
     String serverName();
 
     /** Null when none was chosen. */
     @Nullable
     UpstreamPlan upstream();
 
-    /** Of the last attempt; null when there was none. */
+    /** The endpoint of the last attempt, or null. */
     @Nullable
     EndpointPlan endpoint();
 
     TcpEnd end();
 
-    /** It was accepted. */
+    /** When the connection was accepted. */
     long startNanos();
 
-    /** The endpoint was reached. */
+    /** When the endpoint was connected. */
     long connectedNanos();
 
     long endNanos();
@@ -39,6 +39,6 @@ public interface TcpRecord {
     /** To the client. */
     long bytesOut();
 
-    /** Further attempts after the first. */
+    /** Attempts after the first. */
     int retries();
 }

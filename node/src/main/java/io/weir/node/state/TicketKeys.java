@@ -8,17 +8,17 @@ import java.util.function.Consumer;
  * Thread-safe, never blocks.
  */
 public interface TicketKeys {
-    /** No keys that are shared: each node has its own. */
+    /** No shared keys; each node uses its own. */
     TicketKeys OWN = listener -> {};
 
     /** {@code listener} is given the keys now, if there are any, and again whenever they are rotated, on any thread. */
     void onKeys(Consumer<List<TicketKey>> listener);
 
     /**
-     * @param name 16 bytes that name the key in a ticket
+     * @param name the 16-byte key id in a ticket
      * @param hmac 16 bytes
      * @param aes 16 bytes
-     * @param issuing new tickets are made with it: exactly one key of a list. The others only open old tickets
+     * @param issuing true for exactly one key in a list; the others only decrypt
      */
     record TicketKey(byte[] name, byte[] hmac, byte[] aes, boolean issuing) {
         @Override

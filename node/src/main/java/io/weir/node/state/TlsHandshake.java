@@ -4,20 +4,20 @@ package io.weir.node.state;
 public enum TlsHandshake {
     /** Complete, with a certificate and a signature. */
     FULL,
-    /** Complete, on the strength of an earlier one (a ticket). */
+    /** Resumed from a session ticket. */
     RESUMED,
-    /** The two could not agree, or one of them sent nonsense. */
+    /** Negotiation failed, or a message was malformed. */
     FAILED,
     /** The client's certificate is missing or not accepted. */
     CLIENT_CERTIFICATE,
-    /** The client asked for a name that no certificate covers, or for none, where that is refused. */
+    /** Strict SNI rejected a missing or unknown server name. */
     UNKNOWN_NAME,
     /** The client offers none of the listener's protocols (ALPN). */
     NO_PROTOCOL,
-    /** What came was no TLS. */
+    /** The client did not send TLS. */
     NOT_TLS,
-    /** Not over in time. */
+    /** The handshake timed out. */
     TIMEOUT,
-    /** The client closed the connection before it was over, perhaps without a word: a port check, say. */
+    /** The client disconnected first, possibly without sending anything, as in a port check. */
     GONE
 }

@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Who calls which version, over the cluster. Thread-safe. */
+/** The callers of each API version across the cluster. Thread-safe. */
 public interface TrafficDesk {
-    /** Asks all members, and waits a second at most. */
+    /** Queries all members, waiting at most a second. */
     CompletionStage<Traffic> traffic();
 
-    /** @param missing names of members that did not answer in time */
+    /** @param missing members that did not reply in time */
     record Traffic(List<NodeTraffic> nodes, List<String> missing) {
         public Traffic {
             nodes = List.copyOf(nodes);
@@ -18,10 +18,10 @@ public interface TrafficDesk {
     }
 
     /**
-     * What a node has told, now or the last time that it was asked.
+     * A node's latest report.
      *
-     * @param since since when it has counted
-     * @param member false: it has left the cluster
+     * @param since when it started counting
+     * @param member false if it has left the cluster
      */
     record NodeTraffic(String node, Instant since, boolean member, List<VersionCallers.Caller> callers) {
         public NodeTraffic {

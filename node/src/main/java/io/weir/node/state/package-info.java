@@ -1,6 +1,4 @@
-/**
- * What the two planes share: the compiled snapshot and the ports. Sees {@code decide} only. Open {@link Snapshot} first.
- */
+/** State and interfaces shared by the data and control planes. Depends only on {@code decide}. Start with {@link Snapshot}. */
 @NullMarked
 package io.weir.node.state;
 

@@ -12,8 +12,8 @@ import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An exchange as a line of the access log (fields: docs/operations.md). What an exchange does not have is left out. The
- * query never appears: people put secrets there. Some 300 bytes and 0.3 µs; one for each loop, not thread-safe.
+ * Formats an exchange as an access log line (fields: docs/operations.md). Omits absent values, and always the query,
+ * which may hold secrets. About 300 bytes and 0.3 µs. One per loop; not thread-safe.
  */
 final class AccessLine {
     private static final byte[] TIME = first("time");

@@ -24,7 +24,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The access log of one node: loops format lines into rings, one thread writes them. Nothing of it when it is off. */
+/** A node's access log: loops format lines into ring buffers, and one thread writes them. Costs nothing when disabled. */
 final class AccessLog {
     private static final long CLOSE_MILLIS = 2_000;
 
@@ -34,7 +34,7 @@ final class AccessLog {
         this.writer = writer;
     }
 
-    /** Starts the writer; the file is opened with the first line, and again when that fails. */
+    /** Starts the writer. The file is opened on the first line and reopened after failures. */
     static AccessLog start(NodeSettings.AccessLog settings) {
         if (settings.to() instanceof NodeSettings.Target.File file) {
             return to(new RotatingFile(file.path(), settings.rotateBytes(), settings.keep()));
@@ -48,7 +48,7 @@ final class AccessLog {
         return new AccessLog(writer);
     }
 
-    /** What one loop logs with, or null when the log is off. */
+    /** A logger for one loop, or null if the log is disabled. */
     @Nullable
     ForLoop forLoop() {
         return writer == null ? null : new ForLoop(writer.newRing());
@@ -59,14 +59,14 @@ final class AccessLog {
         return writer == null ? 0 : writer.dropped();
     }
 
-    /** Writes what loops have logged; waits at most 2 s. */
+    /** Flushes pending lines, waiting at most 2 s. */
     void close() {
         if (writer != null) {
             writer.close(CLOSE_MILLIS);
         }
     }
 
-    /** One loop's end of the log; only on that loop. */
+    /** One loop's logger; confined to that loop. */
     static final class ForLoop {
         private final AccessLine line = new AccessLine();
         private final TcpLine tcpLine = new TcpLine(new JsonLine());
@@ -87,9 +87,9 @@ final class AccessLog {
         }
     }
 
-    /** The process's standard output, beside {@link System#out} and without its lock. */
+    /** Writes to standard output, bypassing {@link System#out} and its lock. */
     private static final class StandardOutput implements LineSink {
-        @SuppressWarnings("resource") // the process's own; stays open
+        @SuppressWarnings("resource") // standard output stays open
         private final FileChannel out = new FileOutputStream(FileDescriptor.out).getChannel();
 
         @Override
@@ -108,7 +108,7 @@ final class AccessLog {
         public void close() {}
     }
 
-    /** A connection of a tcp listener as a line of the access log (fields: docs/operations.md). One for each loop. */
+    /** Formats a TCP connection as an access log line (fields: docs/operations.md). One per loop. */
     static final class TcpLine {
         private static final byte[] TIME = "\"time\":".getBytes(StandardCharsets.US_ASCII);
         private static final byte[] LISTENER = further("listener");
@@ -180,7 +180,7 @@ final class AccessLog {
         }
     }
 
-    /** A file that is put aside when it has grown: {@code access.log} to {@code access.log.1}, that to {@code .2} and so on. */
+    /** A file rotated by size: {@code access.log} to {@code access.log.1}, that to {@code .2}, and so on. */
     static final class RotatingFile implements LineSink {
         private final Path path;
         private final long rotateBytes;
@@ -188,7 +188,7 @@ final class AccessLog {
         private @Nullable FileChannel open;
         private long size;
 
-        /** @param keep how many files put aside stay; 0: none */
+        /** @param keep the number of rotated files to retain; may be 0 */
         RotatingFile(Path path, long rotateBytes, int keep) {
             this.path = path;
             this.rotateBytes = rotateBytes;
@@ -220,7 +220,7 @@ final class AccessLog {
             open = channel;
             size = channel.size();
             if (size > 0 && lastByte() != '\n') {
-                // The process, or the disk, ended within a line.
+                // A crash or a full disk left a partial line.
                 size += channel.write(ByteBuffer.wrap(new byte[] {'\n'}));
             }
             return channel;

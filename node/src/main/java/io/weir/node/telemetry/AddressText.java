@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-/** Addresses as text: IPv4 with points, IPv6 as RFC 5952 has it. Makes no objects. */
+/** Formats IPv4 in dotted decimal and IPv6 per RFC 5952, without allocating. */
 final class AddressText {
     private static final int GROUPS = 8;
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import kamon.tag.TagSet;
 
-/** What the caches of this node hold and have done. The policies' names come from the document. */
+/** This node's cache metrics, labelled with configured policy names. */
 final class CacheSource implements Source {
     private final Supplier<List<Caches.Figures>> figures;
     private final GaugeSet bytes = new GaugeSet(Metric.CACHE_BYTES);
@@ -78,7 +78,7 @@ final class CacheSource implements Source {
         count(to, Metric.CACHE_PEER_ASKED, of.policy() + "/" + outcome, tags, total);
     }
 
-    /** A cache that has begun anew counts from 0 again. */
+    /** A recreated cache restarts its counters at 0. */
     private void count(Instruments to, Metric metric, String name, TagSet tags, long total) {
         Long last = before.put(metric.id + "/" + name, total);
         to.counter(metric, tags).increment(last == null || last > total ? total : total - last);

@@ -1,8 +1,8 @@
 package io.weir.node.telemetry;
 
 /**
- * The network that an address belongs to, as coarse as providers give them out: {@code /24} of IPv4, {@code /48} of IPv6. It
- * says where callers are to be looked for, and keeps no person's address.
+ * Truncates a client address to a typical allocation: {@code /24} for IPv4, {@code /48} for IPv6. This locates callers
+ * without storing personal addresses.
  */
 final class ClientNetwork {
     private static final int V4 = 4;
@@ -12,7 +12,7 @@ final class ClientNetwork {
 
     private ClientNetwork() {}
 
-    /** A number for it; allocates nothing. */
+    /** The network as a number; does not allocate. */
     static long of(byte[] address) {
         long network = address.length == V4 ? 0 : V6;
         int count = address.length == V4 ? V4_BYTES : V6_BYTES;
@@ -23,7 +23,7 @@ final class ClientNetwork {
         return network | bytes;
     }
 
-    /** As it is written: {@code 10.0.0.0/24}, {@code 2001:db8:1::/48}. */
+    /** CIDR notation: {@code 10.0.0.0/24}, {@code 2001:db8:1::/48}. */
     static String text(long network) {
         if ((network & V6) == 0) {
             return (network >> 16 & 0xff) + "." + (network >> 8 & 0xff) + "." + (network & 0xff) + ".0/24";

@@ -4,13 +4,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Counters that one loop adds to and one collector takes from. The loop's side is a plain load, an add and a store:
- * opaque, so that the compiler may not keep a sum in a register for ever; a collector sees it at most moments late.
+ * Counters written by one loop and read by one collector. An increment is a load, an add and an opaque store, so that
+ * the JIT cannot keep it in a register; the collector sees it almost at once.
  */
 final class Counts {
     private static final VarHandle VALUES = MethodHandles.arrayElementVarHandle(long[].class);
 
-    /** Longs before and behind: 128 bytes, so that no loop writes to cache lines of another one's counters. */
+    /** 128 bytes of padding on each side prevent false sharing between loops. */
     private static final int PADDING = 16;
 
     private final long[] values;
@@ -31,7 +31,7 @@ final class Counts {
         VALUES.setOpaque(values, at, values[at] + amount);
     }
 
-    /** What was added since the last call. Only one thread at a time. */
+    /** The increase since the last call. One thread at a time. */
     long take(int index) {
         long now = (long) VALUES.getOpaque(values, PADDING + index);
         long more = now - taken[index];

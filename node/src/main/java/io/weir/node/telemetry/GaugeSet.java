@@ -19,7 +19,7 @@ final class GaugeSet {
         seen.add(tags);
     }
 
-    /** Removes what was set before the last call and not since. */
+    /** Removes the series not set since the previous call. */
     void done(Instruments instruments) {
         shown.removeAll(seen);
         shown.forEach(tags -> instruments.gauge(metric, tags).remove());

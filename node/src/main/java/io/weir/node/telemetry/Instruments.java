@@ -17,8 +17,8 @@ import kamon.util.Clock;
 import scala.Option;
 
 /**
- * Kamon's instruments of one node, and the text that Prometheus reads. A registry of our own rather than Kamon's global
- * one: no threads, no agent, no banner, and two nodes in one JVM do not add up. Thread-safe as far as Kamon is.
+ * A node's Kamon instruments and their Prometheus output. A private registry avoids the global one's threads, agent and
+ * banner, and separates nodes in one JVM. As thread-safe as Kamon.
  */
 final class Instruments {
     private static final Option<Duration> NO_UPDATES = Option.empty();
@@ -59,10 +59,10 @@ final class Instruments {
         return gauges.gauge(id, Option.apply(help), Option.apply(unit), NO_UPDATES);
     }
 
-    /** All that was ever counted, in Prometheus' text format. */
+    /** The cumulative metrics in Prometheus text format. */
     String text() {
         PeriodSnapshot all = counts.snapshot(false);
-        // Resetting leaves a gauge its value. Kamon shows what was removed once more, then drops it.
+        // Resetting keeps gauge values. Kamon reports a removed series once more before dropping it.
         gauges.snapshot(true);
         PeriodSnapshot now = gauges.snapshot(true);
         return new ScrapeDataBuilder(form, TagSet.Empty())

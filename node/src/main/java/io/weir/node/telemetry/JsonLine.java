@@ -3,15 +3,12 @@ package io.weir.node.telemetry;
 import io.weir.protocol.http.Digits;
 import java.nio.charset.StandardCharsets;
 
-/**
- * One JSON object as ASCII bytes, written field after field into an array that is used again. Makes no objects. Values
- * are cut, so that the whole always fits.
- */
+/** Writes one ASCII JSON object into a reused array, without allocating. Values are truncated so that it always fits. */
 final class JsonLine {
-    /** So much is kept of one long value, the path. */
+    /** The length limit for the path. */
     static final int MAX_LONG = 2_048;
 
-    /** So much is kept of each other value. */
+    /** The length limit for other values. */
     static final int MAX_SHORT = 256;
 
     /** The longest form of a byte: a backslash, the letter u, four hex digits. */
@@ -28,7 +25,7 @@ final class JsonLine {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    /** Which bytes stand for themselves. */
+    /** The bytes that need no escaping. */
     private static final boolean[] PLAIN = plain();
 
     private final byte[] bytes = new byte[(MAX_LONG + SHORT_TEXTS * MAX_SHORT) * ESCAPED + REST];
@@ -101,7 +98,7 @@ final class JsonLine {
         length = Digits.write(bytes, length, value);
     }
 
-    /** As it is: text of our own that needs no escape. */
+    /** Appends trusted text without escaping. */
     void raw(byte[] from) {
         name(from);
     }

@@ -1,8 +1,8 @@
 package io.weir.node.telemetry;
 
 /**
- * Log-linear buckets for durations: below 16 µs one for each microsecond, above eight for each doubling, so that a bucket
- * is at most 12.5 % wide and its middle at most 6 % wrong. The last one takes all from 134 s on.
+ * Log-linear duration buckets: one per microsecond below 16 µs, then eight per doubling. A bucket is at most 12.5 %
+ * wide, so its midpoint is within 6 %. The last holds everything from 134 s.
  */
 final class Latency {
     private static final int LINEAR = 16;
@@ -10,7 +10,6 @@ final class Latency {
     private static final int LAST_BIT = 26;
     private static final int PER_DOUBLING = 8;
 
-    /** How many buckets there are. */
     static final int BUCKETS = LINEAR + (LAST_BIT - FIRST_BIT + 1) * PER_DOUBLING;
 
     /** Above the middle of every bucket, in microseconds. */
@@ -18,7 +17,7 @@ final class Latency {
 
     private Latency() {}
 
-    /** The bucket of a duration; negative ones count as nothing. */
+    /** The bucket of a duration; negative ones count as zero. */
     static int bucketOf(long nanos) {
         long micros = nanos / 1000;
         if (micros < LINEAR) {
@@ -32,7 +31,7 @@ final class Latency {
         return LINEAR + (bit - FIRST_BIT) * PER_DOUBLING + within;
     }
 
-    /** What the durations of a bucket are taken for, in microseconds. */
+    /** The bucket's representative value, in microseconds. */
     static long middleMicros(int bucket) {
         if (bucket < LINEAR) {
             return bucket;

@@ -5,14 +5,14 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 
 /**
- * Lines on their way from one loop to one writer: a ring of bytes. Adding one is a copy and a store with release
- * semantics, no lock and no call into the kernel; only when the ring becomes half full the writer is woken. A line that
- * finds no room is dropped and counted. Source of the scheme: L. Lamport, "Specifying concurrent program modules" (1983).
+ * A single-producer, single-consumer byte ring from one loop to the writer (L. Lamport, "Specifying concurrent program
+ * modules", 1983). Adding a line is a copy and a release store, without locks or system calls; the writer is woken only
+ * at half full. Lines that do not fit are dropped and counted.
  */
 final class LineRing {
     private static final VarHandle CURSOR = MethodHandles.arrayElementVarHandle(long[].class);
 
-    /** Places in {@link #cursors}, 256 bytes apart: each side writes to a cache line of its own. */
+    /** Indexes in {@link #cursors}, 256 bytes apart to prevent false sharing. */
     private static final int TAIL = 32;
 
     private static final int DROPPED = TAIL + 1;
@@ -23,7 +23,7 @@ final class LineRing {
     private final Runnable wake;
     private final long[] cursors = new long[96];
 
-    /** The loop's own: where it believes the writer is, and whether it has woken it. */
+    /** Producer-local: the writer's last seen position, and whether it has been woken. */
     private long headSeen;
 
     private boolean woken;
@@ -69,7 +69,7 @@ final class LineRing {
         woken = half;
     }
 
-    /** Moves as many whole lines as there are and fit. Only the writer. */
+    /** Moves as many whole lines as fit. Writer thread only. */
     void drainTo(ByteBuffer lines) {
         long head = cursors[HEAD];
         long waiting = (long) CURSOR.getAcquire(cursors, TAIL) - head;
@@ -88,7 +88,7 @@ final class LineRing {
         return length;
     }
 
-    /** Lines that found no room. Any thread. */
+    /** Lines dropped because the ring was full. Any thread. */
     long dropped() {
         return (long) CURSOR.getOpaque(cursors, DROPPED);
     }

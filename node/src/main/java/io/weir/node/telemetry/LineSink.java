@@ -4,15 +4,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Where lines end up. Only the writer's thread. */
+/** A destination for log lines. Writer thread only. */
 interface LineSink extends Closeable {
     /**
-     * Writes all of {@code lines}, whole lines only. After an exception the position says what was not written, and the
-     * next call starts anew.
+     * Writes all of {@code lines}, which holds whole lines. After an exception its position marks the unwritten rest,
+     * and the next call starts afresh.
      */
     void write(ByteBuffer lines) throws IOException;
 
-    /** For messages. */
+    /** The name used in log messages. */
     String name();
 
     @Override

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that writes what is in the rings. It looks 20 times a second, and when a ring becomes half full. While the
- * sink fails, lines are dropped and counted, and it is tried again every second.
+ * The thread that drains the rings, 20 times a second and whenever one is half full. While the sink fails, lines are
+ * dropped and counted, and it is retried every second.
  */
 final class LineWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LineWriter.class);
@@ -49,7 +49,7 @@ final class LineWriter implements Runnable {
         return lost + rings.stream().mapToLong(LineRing::dropped).sum();
     }
 
-    /** Writes what is there and ends; waits for that at most {@code millis}. */
+    /** Flushes and stops, waiting at most {@code millis}. */
     void close(long millis) {
         closing = true;
         LockSupport.unpark(thread);

@@ -2,13 +2,12 @@ package io.weir.node.telemetry;
 
 import io.weir.config.model.EnumWords;
 
-/** Which form logs have. They go to standard error. */
+/** Selects the log format. Logs go to standard error. */
 public final class Logging {
     private static final String CONFIGURATION = "logback.configurationFile";
 
-    /** One of the forms. */
     public enum Form {
-        /** A line for each event, for people. */
+        /** One human-readable line per event. */
         TEXT("logback.xml"),
         /** A JSON object for each event. */
         JSON("logback-json.xml");
@@ -28,10 +27,7 @@ public final class Logging {
 
     private Logging() {}
 
-    /**
-     * Chooses the form. Before the first logger is made; afterwards it changes nothing. A configuration of the operator's
-     * own ({@code -Dlogback.configurationFile}) stays.
-     */
+    /** Selects the format. Has no effect after the first logger is created, or if {@code -Dlogback.configurationFile} is set. */
     public static void use(Form form) {
         if (System.getProperty(CONFIGURATION) == null) {
             System.setProperty(CONFIGURATION, form.resource);

@@ -21,17 +21,17 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recorder of one loop: counts, and logs where there is an access log. What is counted of exchanges is in {@link Metric}. On
- * the usual path each tally is found by an index: the route's id if it is still the same plan (ids are given anew with each
- * revision), the endpoint's slot (never given again). The rest is learnt by name, once.
+ * Records one loop's {@link Metric}s and access log. On the hot path, counters are found by index: the route id if the
+ * plan is unchanged (ids are reassigned per revision), or the endpoint slot (never reused). Others are looked up by
+ * name once.
  */
 final class LoopRecorder implements Recorder {
     private static final String NONE = "(none)";
 
-    /** Consumers that only a token or a certificate names, together. */
+    /** The shared label for consumers named only by a token or certificate. */
     private static final String UNDECLARED = "(undeclared)";
 
-    /** More than the gateway has types of problems. */
+    /** Exceeds the number of problem types. */
     private static final int MAX_PROBLEMS = 64;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -41,7 +41,7 @@ final class LoopRecorder implements Recorder {
     private final VersionBook book;
     private final AccessLog.@Nullable ForLoop log;
 
-    /** Their names: a plan would keep all of its revision in memory. */
+    /** Names only, since a plan would keep its whole revision in memory. */
     private @Nullable String[] plans = new String[64];
 
     private @Nullable Tally[] routes = new Tally[64];
@@ -61,7 +61,7 @@ final class LoopRecorder implements Recorder {
     private final Tally undeclared;
     private final Tally loop;
 
-    /** The connections from one tcp listener to one upstream; what goes through them is counted while it does. */
+    /** Live byte counts for connections from one TCP listener to one upstream. */
     private record Meter(Tally tally) implements TcpMeter {
         @Override
         public void in(int bytes) {
@@ -80,10 +80,10 @@ final class LoopRecorder implements Recorder {
     }
 
     /**
-     * @param names those that have series of their own; shared by the loops
-     * @param methods of gRPC, and operations of GraphQL, that have; shared by the loops
-     * @param book of who calls versions; shared by the loops
-     * @param all where new tallies are handed to the collector; shared and thread-safe
+     * @param names limits name labels; shared by all loops
+     * @param methods limits gRPC method and GraphQL operation labels; shared
+     * @param book tracks version callers; shared
+     * @param all passes new counters to the collector; shared and thread-safe
      */
     LoopRecorder(Names names, Names methods, VersionBook book, Queue<Tally> all, AccessLog.@Nullable ForLoop log) {
         this.names = names;
@@ -98,14 +98,14 @@ final class LoopRecorder implements Recorder {
         operations = new NamedTallies("operation ", name -> pair(Series.GRAPHQL_OPERATION, name, ' '), methods, all);
         Names few = new Names(MAX_PROBLEMS);
         problems = new NamedTallies("", type -> new Tally(Series.PROBLEM, type), few, all);
-        Names own = new Names(Integer.MAX_VALUE); // the gateway's own: there are a few
+        Names own = new Names(Integer.MAX_VALUE); // built-in labels are few
         denials = new NamedTallies("", reason -> new Tally(Series.DENIAL, reason), own, all);
         codings = new NamedTallies("", coding -> new Tally(Series.CODING, coding), own, all);
         undeclared = handed(new Tally(Series.CONSUMER, UNDECLARED));
         loop = handed(new Tally(Series.LOOP));
     }
 
-    /** Of {@code package.Service/Method} and {@code query Orders}; what has another form has no first part. */
+    /** Splits {@code package.Service/Method} or {@code query Orders}. Without a separator the first part is empty. */
     private static Tally pair(Series series, String name, char between) {
         int at = name.indexOf(between);
         return new Tally(series, name.substring(0, Math.max(0, at)), name.substring(at + 1));
@@ -166,7 +166,7 @@ final class LoopRecorder implements Recorder {
         return made;
     }
 
-    /** Of a call, where a backend knows it: others are anything that a client makes up. */
+    /** Labels a call by method only if the backend recognizes it, since clients can invent names. */
     private static String method(ExchangeRecord exchange) {
         RequestHead head = exchange.head;
         if (head == null || exchange.endpoint == null || exchange.grpcCode == GrpcCode.UNIMPLEMENTED) {
@@ -177,7 +177,7 @@ final class LoopRecorder implements Recorder {
     }
 
     @SuppressWarnings({"ReferenceEquality", "StringEquality"
-    }) // the same plan or not: comparing names would take longer than counting
+    }) // identity check: comparing names would cost more than counting
     private Tally route(@Nullable RoutePlan plan) {
         if (plan == null) {
             return routesByName.of(NONE);
@@ -284,7 +284,7 @@ final class LoopRecorder implements Recorder {
         endpoint(endpoint).change(Metric.UPSTREAM_CONNECTIONS, opened);
     }
 
-    /** What is neither full nor resumed has failed, whyever. */
+    /** Anything but a full or resumed handshake counts as failed. */
     @Override
     public void backendHandshake(EndpointPlan endpoint, TlsHandshake how) {
         boolean complete = how == TlsHandshake.FULL || how == TlsHandshake.RESUMED;

@@ -10,8 +10,8 @@ import kamon.tag.TagSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a loop counts for one metric, and what the collector makes of the counts. Immutable. What is counted of every exchange is chosen by
- * a switch: calls through an interface would take longer than the counting.
+ * How a metric is counted on a loop and exported by the collector. Immutable. Per-exchange counting uses a switch,
+ * because interface calls would cost more than the counting.
  */
 final class Measure {
     static final int OPENED = 0;
@@ -19,7 +19,7 @@ final class Measure {
 
     private static final int SWITCHED = 101;
 
-    /** The first is for exchanges without an answer. */
+    /** The first is for exchanges without a response. */
     private static final String[] STATUSES = {"none", "1xx", "2xx", "3xx", "4xx", "5xx"};
 
     private enum Kind {
@@ -32,14 +32,14 @@ final class Measure {
         DURATION,
         ANSWER_DURATION,
         UPSTREAM_DURATION,
-        /** What was opened and is not closed: two counts. */
+        /** A gauge kept as two counts: opened and closed. */
         OPEN
     }
 
     private final Kind kind;
     private final @Nullable ToLongFunction<ExchangeRecord> value;
 
-    /** The name of a further tag, or empty; there is a count for each of its values. */
+    /** An additional tag name, or empty. Each of its values has a count. */
     private final String tag;
 
     private final String[] labels;
@@ -51,12 +51,12 @@ final class Measure {
         this.labels = labels;
     }
 
-    /** A counter of what happens. */
+    /** An event counter. */
     static Measure events() {
         return new Measure(Kind.EVENTS, null, "");
     }
 
-    /** The same with a further tag: the words of constants, which are the first ones of their type. */
+    /** An event counter tagged by enum constants, which must be the first ones of their type. */
     static Measure events(String tag, Enum<?>... constants) {
         return new Measure(
                 Kind.EVENTS,
@@ -65,7 +65,7 @@ final class Measure {
                 Arrays.stream(constants).map(EnumWords::of).toArray(String[]::new));
     }
 
-    /** A counter of what exchanges have. */
+    /** Sums a value over exchanges. */
     static Measure sum(ToLongFunction<ExchangeRecord> value) {
         return new Measure(Kind.SUM, value, "");
     }
@@ -75,33 +75,33 @@ final class Measure {
         return new Measure(Kind.STATUS, null, "status", STATUSES);
     }
 
-    /** The same of those that an endpoint has answered. */
+    /** Counts upstream responses by status class. */
     static Measure upstreamStatuses() {
         return new Measure(Kind.UPSTREAM_STATUS, null, "status", STATUSES);
     }
 
-    /** The same by the code that a gRPC call ended with. */
+    /** Counts gRPC calls by status code. */
     static Measure grpcCodes() {
         String[] names = Arrays.stream(GrpcCode.values()).map(GrpcCode::name).toArray(String[]::new);
         return new Measure(Kind.GRPC_CODE, null, "code", names);
     }
 
-    /** A histogram of how long exchanges took. */
+    /** A histogram of exchange durations. */
     static Measure durations() {
         return new Measure(Kind.DURATION, null, "");
     }
 
-    /** The same, but a WebSocket's exchange took until it began: how long it lasts is another thing. */
+    /** Like {@link #durations}, but a WebSocket counts only until it opens. */
     static Measure answerDurations() {
         return new Measure(Kind.ANSWER_DURATION, null, "");
     }
 
-    /** The same until an endpoint's answer began. */
+    /** A histogram of the time until the upstream response head. */
     static Measure upstreamDurations() {
         return new Measure(Kind.UPSTREAM_DURATION, null, "");
     }
 
-    /** A gauge of what was opened and is not closed. */
+    /** A gauge of open items. */
     static Measure open() {
         return new Measure(Kind.OPEN, null, "");
     }
@@ -115,7 +115,7 @@ final class Measure {
         };
     }
 
-    /** Whether it is counted of exchanges that have ended. */
+    /** Whether it is updated when an exchange ends. */
     boolean isOfExchanges() {
         return kind != Kind.EVENTS && kind != Kind.OPEN;
     }
@@ -173,7 +173,7 @@ final class Measure {
         switch (kind) {
             case DURATION, ANSWER_DURATION, UPSTREAM_DURATION -> feedHistogram(counts, at, to, metric, tags);
             case OPEN -> {
-                // Closed ones first: one that opens and closes in between must not be seen closed only.
+                // Read closed first, so that a concurrent open and close is never seen as only a close.
                 long closed = counts.take(at + CLOSED);
                 long opened = counts.take(at + OPENED);
                 if (opened > 0 || closed > 0 || always) {

@@ -18,11 +18,11 @@ import kamon.metric.MeasurementUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every metric that this package makes; {@code docs/metrics.md} says of each what to do about it. The text's name has
- * underscores instead of points, and ends with the unit and, for a counter, {@code _total}.
+ * The metrics of this package; {@code docs/metrics.md} gives operator guidance for each. Exported names use underscores
+ * for dots and end with the unit and, for counters, {@code _total}.
  *
- * <p>A metric with a {@link Series} is counted by the loops: one line here adds a counter of what exchanges have, and {@link LoopRecorder}
- * adds to those of {@link Measure#events}. The others are read by a {@link Source}.
+ * <p>Metrics with a {@link Series} are counted on the loops: one line here adds a per-exchange counter, and {@link
+ * LoopRecorder} updates those of {@link Measure#events}. The others are read from a {@link Source}.
  */
 enum Metric {
     REQUESTS("weir.requests", "Completed requests, by route and status class", Series.ROUTE, statuses()),

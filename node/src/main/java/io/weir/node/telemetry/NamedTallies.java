@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.function.Function;
 
-/** What one loop counts of things by their names; those that come when there is no room for more share {@link Names#OTHER}. */
+/** One loop's counters by name. Names beyond the cardinality limit share {@link Names#OTHER}. */
 final class NamedTallies {
     private final Map<String, Tally> byName = new HashMap<>();
     private final String kind;
@@ -14,9 +14,9 @@ final class NamedTallies {
     private final Queue<Tally> all;
 
     /**
-     * @param kind what names of another kind differ by: {@code "route "}
-     * @param names that have series of their own
-     * @param all where new tallies are handed to the collector
+     * @param kind a namespace prefix, e.g. {@code "route "}
+     * @param names the cardinality limit
+     * @param all passes new counters to the collector
      */
     NamedTallies(String kind, Function<String, Tally> make, Names names, Queue<Tally> all) {
         this.kind = kind;

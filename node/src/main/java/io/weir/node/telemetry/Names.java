@@ -4,11 +4,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps the number of series bounded: the first so many names have their own, all later ones share {@link #OTHER}. Asked
- * once for each name and loop, never on the usual path. Thread-safe.
+ * Limits label cardinality: the first names get their own series, and later ones share {@link #OTHER}. Consulted once
+ * per name and loop, never on the hot path. Thread-safe.
  */
 final class Names {
-    /** Cannot be a name of the document. */
+    /** Cannot collide with a configured name. */
     static final String OTHER = "(other)";
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Lets a message of some loggers through once a minute, whatever numbers are in it: libraries repeat what goes wrong with
- * each attempt, many times a second. Named in the configuration of the logs.
+ * Limits selected loggers to one copy of a message per minute, ignoring numbers in it, because libraries log every
+ * failed attempt. Named in the logging configuration.
  */
 public final class RepeatFilter extends Filter<ILoggingEvent> {
     private static final long PAUSE_MILLIS = 60_000;
@@ -21,7 +21,7 @@ public final class RepeatFilter extends Filter<ILoggingEvent> {
     private final List<String> loggers = new ArrayList<>();
     private final Map<String, Long> logged = new LinkedHashMap<>();
 
-    /** @param prefix of the names of loggers */
+    /** @param prefix a logger name prefix */
     public void addLogger(String prefix) {
         loggers.add(prefix);
     }

@@ -5,7 +5,7 @@ import io.weir.node.state.VersionCallers.Caller;
 import java.time.Instant;
 import java.util.Arrays;
 
-/** What a node knows of one caller of a version. Guarded by its book. */
+/** Request counts for one caller of a version. Guarded by its {@link VersionBook}. */
 final class SeenCaller {
     private static final long STEP_MILLIS = 5 * 60_000L;
     private static final int STEPS_AN_HOUR = 12;
@@ -42,7 +42,7 @@ final class SeenCaller {
                 version, kind, name, hour.sum(nowMillis), day.sum(nowMillis), total, Instant.ofEpochMilli(seenMillis));
     }
 
-    /** Sums of the last so many steps, of which the present one has just begun: a little less than the whole time. */
+    /** A sliding window of step sums. The current step is partial, so it covers slightly less than the full period. */
     private static final class Window {
         private final long[] sums;
         private final long stepMillis;

@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-/** Something that is looked at when the metrics are read, not while it happens. */
+/** Metrics that are sampled at scrape time. */
 interface Source {
     /** Brings the instruments up to date. Called by one thread at a time. */
     void update(Instruments instruments);

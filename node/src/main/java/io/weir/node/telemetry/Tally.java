@@ -4,12 +4,12 @@ import io.weir.node.state.ExchangeRecord;
 import java.util.Arrays;
 import kamon.tag.TagSet;
 
-/** What one loop counts under one set of tags: the loop adds, the collector feeds it to the instruments. */
-@SuppressWarnings("EnumOrdinal") // for the places of counts, which live as long as the process
+/** One loop's counters for one tag set. The loop adds; the collector transfers them to the instruments. */
+@SuppressWarnings("EnumOrdinal") // ordinals index in-memory counters only
 final class Tally {
-    /** What metrics are about, with the names of their tags. */
+    /** The subjects of metrics, with their tag names. */
     enum Series {
-        /** The loop itself: there from the beginning, without tags. */
+        /** The loop itself: untagged and present from startup. */
         LOOP,
         ROUTE("route"),
         TUNNEL("route"),
@@ -34,7 +34,7 @@ final class Tally {
     private static final Metric[] ALL = Metric.values();
     private static final int[] SIZES = new int[Series.values().length];
 
-    /** Where the counts of a metric begin within those of its series. */
+    /** Each metric's offset within the counts of its series. */
     private static final int[] AT = new int[ALL.length];
 
     static {
@@ -81,17 +81,17 @@ final class Tally {
         counts.add(AT[metric.ordinal()], amount);
     }
 
-    /** @param which one of the constants that the metric is split by, in the order of their type */
+    /** @param which the tag value, indexed by its ordinal */
     void add(Metric metric, Enum<?> which) {
         counts.add(AT[metric.ordinal()] + which.ordinal(), 1);
     }
 
-    /** For a gauge of what is open. */
+    /** Updates a gauge of open items. */
     void change(Metric metric, boolean opened) {
         counts.add(AT[metric.ordinal()] + (opened ? Measure.OPENED : Measure.CLOSED), 1);
     }
 
-    /** Moves what was added since the last call. Only one thread at a time. */
+    /** Transfers the increase since the last call. One thread at a time. */
     void feed(Instruments to) {
         for (Metric metric : metrics) {
             metric.measure.feed(counts, AT[metric.ordinal()], to, metric, tags, series == Series.LOOP);

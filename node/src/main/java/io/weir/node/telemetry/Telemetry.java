@@ -32,14 +32,14 @@ import kamon.tag.TagSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics and the access log of one node. Loops count in arrays of their own; reading the metrics sums those up, so that nothing runs
- * between two readings. Thread-safe but for what {@link Recorder} says.
+ * A node's metrics and access log. Loops count in their own arrays, which each scrape sums, so nothing runs between
+ * scrapes. Thread-safe, except as noted in {@link Recorder}.
  */
 public final class Telemetry implements Recorder.Factory, AutoCloseable {
-    /** Routes and endpoints with series of their own. */
+    /** The cardinality limit for routes and endpoints. */
     private static final int MAX_NAMES = 2_000;
 
-    /** Methods of gRPC with series of their own. */
+    /** The cardinality limit for gRPC methods. */
     private static final int MAX_METHODS = 500;
 
     private final Names names = new Names(MAX_NAMES);
@@ -56,7 +56,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         counter(Metric.ACCESS_LOG_DROPPED.id, Metric.ACCESS_LOG_DROPPED.help, accessLog::dropped);
     }
 
-    /** Takes no time: instruments are made by the first reading, files opened by the first line. */
+    /** Returns at once: instruments are created on the first scrape, and files opened on the first line. */
     public static Telemetry start(NodeSettings.AccessLog accessLog) {
         return new Telemetry(AccessLog.start(accessLog));
     }
@@ -66,26 +66,26 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         return new LoopRecorder(names, methods, versions, tallies, accessLog.forLoop());
     }
 
-    /** Who calls which version here. {@link #readVersions} has to be called now and then. */
+    /** This node's API version callers. Requires periodic calls to {@link #readVersions}. */
     public VersionCallers versions() {
         return versions;
     }
 
-    /** Every few seconds: that is how exact it is when somebody was seen last. */
+    /** Call every few seconds; the interval sets the precision of last-seen times. */
     public void readVersions() {
         versions.read();
     }
 
-    /** Adds the gauges of cluster, document and endpoints. Once. */
+    /** Registers the cluster, configuration and endpoint gauges. Call once. */
     public void watch(ClusterView cluster, ConfigDesk config, HealthDesk health) {
         sources.add(new NodeSource(cluster, config, health));
     }
 
     /**
-     * Adds what there is of certificates. Once.
+     * Registers the certificate metrics. Call once.
      *
      * @param daysLeft by name
-     * @param failures files that changed and could not be used
+     * @param failures failed file reloads
      */
     public void watch(Supplier<Map<String, Double>> daysLeft, LongSupplier failures) {
         GaugeSet expiry = new GaugeSet(Metric.CERTIFICATE_EXPIRY);
@@ -96,7 +96,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         counter("weir.certificate.failures", "Files of certificates that changed and could not be used", failures);
     }
 
-    /** Adds the counters of leases and learned sessions. Once. */
+    /** Registers the lease and learned session metrics. Call once. */
     public void watch(LimitCounters limits, LongSupplier sessionsOwned, LongSupplier sessionsCached) {
         counter("weir.limit.asks", "Lease requests sent to owners", limits::asks);
         counter("weir.limit.grants", "Leases received", limits::grants);
@@ -117,23 +117,23 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         gauge("weir.sessions.cached", "Learned sessions cached on this node", sessionsCached);
     }
 
-    /** Adds how many signed requests are remembered. Once. */
+    /** Registers the gauge of stored replay marks. Call once. */
     public void watchMarks(LongSupplier marks) {
         gauge("weir.signature.marks", "Signed requests recorded on this node for replay protection", marks);
     }
 
-    /** Adds what the caches hold and have done. Once. */
+    /** Registers the cache metrics. Call once. */
     public void watchCaches(Supplier<List<Caches.Figures>> figures) {
         sources.add(new CacheSource(figures));
     }
 
-    /** Adds what there is of revocations and of the admin API. Once. */
+    /** Registers the revocation and admin API metrics. Call once. */
     public void watch(LongSupplier revocations, LongSupplier wrongCredentials) {
         gauge("weir.revocations", "Revocations on this node", revocations);
         counter("weir.admin.wrong.credentials", "Requests to the admin API with a wrong credential", wrongCredentials);
     }
 
-    /** Adds the counters of calls to identity providers. Once. */
+    /** Registers the identity provider counters. Call once. */
     public void watch(ProviderCounters providers) {
         counter("weir.jwks.fetched", "Sets of keys that were fetched", providers::keysFetched);
         counter("weir.jwks.failures", "Fetches of keys that failed", providers::fetchesFailed);
@@ -144,7 +144,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
                 providers::introspectionsFailed);
     }
 
-    /** Adds the counters of ordered certificates. Once. */
+    /** Registers the ACME order counters. Call once. */
     public void watch(OrderCounters orders) {
         Rising issued = new Rising(orders::issued);
         Rising failed = new Rising(orders::failed);
@@ -155,9 +155,9 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
     }
 
     /**
-     * Adds a gauge that is asked when the metrics are read, by any thread.
+     * Registers a gauge that is sampled at scrape time, on any thread.
      *
-     * @param name in the form {@code weir.limit.leases}, shown as {@code weir_limit_leases}
+     * @param name e.g. {@code weir.limit.leases}, exported as {@code weir_limit_leases}
      */
     public void gauge(String name, String help, LongSupplier value) {
         sources.add(
@@ -165,10 +165,10 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
     }
 
     /**
-     * Adds a counter that is asked when the metrics are read, by any thread.
+     * Registers a counter that is sampled at scrape time, on any thread.
      *
-     * @param name in the form {@code weir.limit.grants}, shown as {@code weir_limit_grants_total}
-     * @param total never falls
+     * @param name e.g. {@code weir.limit.grants}, exported as {@code weir_limit_grants_total}
+     * @param total must never decrease
      */
     public void counter(String name, String help, LongSupplier total) {
         Rising rising = new Rising(total);
@@ -176,7 +176,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
                 to -> rising.feed(to.counter(name, help, MeasurementUnit.none()).withoutTags()));
     }
 
-    /** All metrics in Prometheus' text format. Some milliseconds; the first time some hundred. */
+    /** All metrics in Prometheus text format. Takes a few milliseconds, or a few hundred the first time. */
     public synchronized String metricsText() {
         Instruments to = instruments;
         if (to == null) {
@@ -188,7 +188,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         return to.text();
     }
 
-    /** Writes what is left of the access log; when the loops have ended. Waits at most 2 s. */
+    /** Flushes the access log, waiting at most 2 s. Call after the loops have stopped. */
     @Override
     public void close() {
         accessLog.close();
@@ -199,7 +199,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         sources.forEach(source -> source.update(to));
     }
 
-    /** The process: heap, collections, threads, CPU, files. */
+    /** Process metrics: heap, GC, threads, CPU and files. */
     private static final class JvmSource implements Source {
         private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -247,7 +247,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         }
     }
 
-    /** The cluster, the document and the endpoints, as this node sees them. */
+    /** Cluster, configuration and endpoint metrics, as seen by this node. */
     private static final class NodeSource implements Source {
         private final ClusterView cluster;
         private final ConfigDesk config;
@@ -301,7 +301,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
         }
     }
 
-    /** A counter that somebody else keeps: what it rose by is added. Only one thread at a time. */
+    /** Converts an external total to increments. One thread at a time. */
     private static final class Rising {
         private final LongSupplier total;
         private long last;

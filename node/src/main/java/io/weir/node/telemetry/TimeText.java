@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
-/** The time as {@code "2026-11-01T12:34:56.789Z"}. The second's text is made once a second. Not thread-safe. */
+/** Formats timestamps as {@code "2026-11-01T12:34:56.789Z"}, caching the text per second. Not thread-safe. */
 final class TimeText {
     private static final int MILLIS_AT = 21;
 

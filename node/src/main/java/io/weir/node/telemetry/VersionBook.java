@@ -14,17 +14,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has called the versions of apis on this node, and when last. Loops count in tallies of their own, which are read every
- * few seconds: so nothing is added to the way of a request but a counter. So many callers of each kind have a line of their
- * own in each version, those that come later share one: a crowd of networks leaves consumers their room, and one version the
- * others. Thread-safe; nothing that a loop asks waits for a lock that is held for long.
+ * Tracks this node's API version callers and when each was last seen. Loops only increment their own counters, which
+ * are read every few seconds. Callers are limited per kind and version, and the excess shares one entry, so that many
+ * networks cannot displace consumers, nor one version another. Thread-safe; loops never wait on a long-held lock.
  */
 final class VersionBook implements VersionCallers {
     static final int MAX_OF_A_KIND = 300;
     static final int MAX = 10_000;
     static final int MAX_TOLD = 1_000;
 
-    /** Of versions and their consumers, in the metrics; room of their own, so that routes and endpoints keep theirs. */
+    /** The cardinality limit for versions and their consumers, separate from that for routes and endpoints. */
     private static final int MAX_SERIES = 1_000;
 
     private final Names labels = new Names(MAX_SERIES);
@@ -41,12 +40,12 @@ final class VersionBook implements VersionCallers {
         this.since = clock.instant();
     }
 
-    /** Which consumers of which versions have series of their own. */
+    /** Limits the consumer and version labels. */
     Names labels() {
         return labels;
     }
 
-    /** Of one version, {@code api/version}. */
+    /** The callers of one {@code api/version}. */
     Page page(String version) {
         return pages.computeIfAbsent(version, Page::new);
     }
@@ -65,13 +64,13 @@ final class VersionBook implements VersionCallers {
             this.otherNetworks = new SeenCaller(version, Kind.OTHER, "networks");
         }
 
-        /** Null: there is no room for a line of its own. */
+        /** Null if the caller limit is reached. */
         @Nullable
         SeenCaller consumer(String name) {
             return line(consumers, name, key -> new SeenCaller(version, Kind.CONSUMER, key));
         }
 
-        /** @param network as {@link ClientNetwork} has it */
+        /** @param network from {@link ClientNetwork} */
         @Nullable
         SeenCaller network(long network) {
             return line(networks, network, key -> new SeenCaller(version, Kind.NETWORK, ClientNetwork.text(key)));
@@ -90,7 +89,7 @@ final class VersionBook implements VersionCallers {
             if (known != null || lines.size() >= MAX_OF_A_KIND || count.get() >= MAX) {
                 return known;
             }
-            // Loops that come at once may make some lines more than there should be: as many as there are loops.
+            // Concurrent loops may exceed the limit by one entry each.
             return lines.computeIfAbsent(key, fresh -> {
                 count.incrementAndGet();
                 return make.apply(fresh);
@@ -98,12 +97,12 @@ final class VersionBook implements VersionCallers {
         }
     }
 
-    /** What the tally counts is the caller's. */
+    /** Attributes the counter to the caller. */
     void read(CallerTally tally, SeenCaller caller) {
         entries.add(new Entry(tally, caller));
     }
 
-    /** Reads what the loops have counted; every few seconds, which is how exact it is when somebody was seen last. */
+    /** Collects the loops' counts. Call every few seconds; the interval sets the precision of last-seen times. */
     synchronized void read() {
         long now = clock.millis();
         for (Entry entry : entries) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Who called one version, on one loop. */
+/** One loop's caller counts for one version. */
 final class VersionTallies {
     private static final String UNDECLARED = "(undeclared)";
     private static final String UNKNOWN = "(unknown)";

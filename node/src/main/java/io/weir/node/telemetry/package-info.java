@@ -1,6 +1,7 @@
 /**
- * Metrics, the access log and the form of logs. The only package that sees Kamon. Open {@link
- * io.weir.node.telemetry.Telemetry} first: loops count ({@link io.weir.node.telemetry.LoopRecorder}), a reading sums up.
+ * Metrics, the access log and log formats. The only package that uses Kamon. Start with {@link
+ * io.weir.node.telemetry.Telemetry}: loops count ({@link io.weir.node.telemetry.LoopRecorder}) and each scrape sums the
+ * counts.
  */
 @NullMarked
 package io.weir.node.telemetry;

@@ -2,31 +2,29 @@ package io.weir.policy.api;
 
 import io.weir.protocol.http.ParsedResponse;
 
-/**
- * Sees the backend's answer on its way to the client, and may have another sent in its place ({@link FilterContext#serve}). One
- * exchange's; only on its loop.
- */
+/** Observes the upstream response and may replace it ({@link FilterContext#serve}). One per exchange; confined to its loop. */
 public interface AnswerWatch {
     /**
-     * The head that the client is about to receive; fields may still be added to it.
+     * Receives the head before it is sent; headers may still be added.
      *
-     * @param head valid during the call only
-     * @return whether what {@link FilterContext#serve} was told is sent instead: the watch is told of nothing more then
+     * @param head valid only during the call
+     * @return true to send the response given to {@link FilterContext#serve} instead, which ends observation of this
+     *     one
      */
     boolean onHead(ParsedResponse head, FilterContext exchange);
 
-    /** More of the body, without its framing; the array is the callee's own. */
+    /** Receives unframed body data; the callee owns the array. */
     void onData(byte[] data);
 
-    /** The answer is complete. */
+    /** The response is complete. */
     void onEnd();
 
-    /** The same as with {@link #onHead} for a problem of the gateway's own, because there is no answer. */
+    /** Like {@link #onHead}, for a gateway error when there is no upstream response. */
     boolean onProblem(int status, FilterContext exchange);
 
-    /** The exchange is over, whatever came of it. Once. */
+    /** Called once when the exchange ends, with any outcome. */
     void onOver();
 
-    /** Whether the rest of the answer is of use also when the client is slow or gone. */
+    /** Whether the rest of the response is needed even if the client is slow or gone. */
     boolean wantsRest();
 }

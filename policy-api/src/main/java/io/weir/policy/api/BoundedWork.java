@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets others work, a few at a time, while not too much waits already: what is short (a signature) may wait in a longer
- * queue than what is long. Thread-safe, never blocks.
+ * Runs tasks on shared workers with bounded concurrency and its own bounded queue, so that short tasks (signatures) can
+ * have a longer queue than slow ones. Thread-safe, never blocks.
  */
 public final class BoundedWork {
     private static final Logger LOG = LoggerFactory.getLogger(BoundedWork.class);
@@ -23,8 +23,8 @@ public final class BoundedWork {
     private final AtomicInteger atWork = new AtomicInteger();
 
     /**
-     * @param parallel so many of the workers are used at once
-     * @param most so much may wait
+     * @param parallel the maximum number of workers
+     * @param most the queue limit
      */
     public BoundedWork(Executor workers, int parallel, int most) {
         this.workers = workers;
@@ -32,7 +32,7 @@ public final class BoundedWork {
         this.most = most;
     }
 
-    /** False: there is too much to do, and the work will not be done. */
+    /** Returns false if the task was rejected because of overload. */
     public boolean take(Runnable work) {
         if (waiting.incrementAndGet() > most) {
             waiting.decrementAndGet();
@@ -46,7 +46,7 @@ public final class BoundedWork {
         return false;
     }
 
-    /** False: nobody works, nor will. */
+    /** Returns false if no worker is running or could be started. */
     private boolean begin() {
         int now = atWork.get();
         while (now < parallel) {
@@ -75,14 +75,14 @@ public final class BoundedWork {
             }
         } finally {
             atWork.decrementAndGet();
-            // What was added after the last look, while everybody seemed to be at work.
+            // A task may have been added after the last poll, while all workers seemed busy.
             if (!queue.isEmpty()) {
                 begin();
             }
         }
     }
 
-    /** What a client sends may be too deep for the stack, also while a class is loaded, which is then broken for good. */
+    /** Client input may overflow the stack, even during class initialization, which breaks that class permanently. */
     private static void attempt(Runnable work) {
         try {
             work.run();

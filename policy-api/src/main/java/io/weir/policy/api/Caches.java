@@ -29,63 +29,63 @@ public interface Caches {
     default void close() {}
 
     /**
-     * No node has it in any cache when this returns, nor will what is on its way get there. May take a while.
+     * On return, no cache holds matching entries and in-flight fetches will not store any. May be slow.
      *
-     * @param id by which all nodes know the purge
+     * @param id the cluster-wide purge id
      */
     default void purge(String id, Purge purge) {}
 
-    /** The same of this node alone. */
+    /** Purges on this node only. */
     default void purge(Purge purge) {
         purge("", purge);
     }
 
     /**
-     * Another node says that what is stored of a URL is outdated.
+     * Invalidates a URL on behalf of another node.
      *
      * @param url host, path and query, without scheme
      */
     default void changed(String url) {}
 
-    /** Who is told the same of this node, at once, from any loop. */
+    /** Registers a listener for local invalidations. It is called at once, on any loop. */
     default void tellChanges(Consumer<String> listener) {}
 
     /**
-     * While {@code current} says no, purges may be missing here: nothing stored is given.
+     * Serves nothing from cache while {@code current} is false, since purges may be missing.
      *
-     * @param alone whether no other node could have purged anything just now
+     * @param alone whether no other node could have issued a purge
      */
     default void trust(BooleanSupplier current, BooleanSupplier alone) {}
 
-    /** One for each cache policy. */
+    /** Statistics for each cache policy. */
     default List<Figures> figures() {
         return List.of();
     }
 
-    /** Answers that are stored for a URL, under whatever key; at most so many of each policy. */
+    /** The stored responses for a URL under any key; at most {@code most} per policy. */
     default List<Found> find(String url, int most) {
         return List.of();
     }
 
     /**
-     * A stored answer.
+     * A stored response.
      *
      * @param age in seconds
-     * @param ttl how long it is still fresh, in seconds; 0 or less: it is stale
-     * @param etag empty: none
+     * @param ttl remaining freshness in seconds; 0 or less if stale
+     * @param etag empty if none
      */
     record Found(
             String policy, String route, int status, long age, long ttl, long bytes, String etag, List<String> tags) {}
 
     /**
-     * One cache on this node; all but the first three only rise.
+     * Statistics of one local cache; all but the first three numbers are counters.
      *
-     * @param bytes that its entries take, of {@code mostBytes}
-     * @param noRoom answers that could have been stored if there had been room
-     * @param peerHits what other nodes' caches had for this one
-     * @param peerMisses what they did not have either
-     * @param peerFailures how often one of them could not be asked, or what it had not be used
-     * @param peerServed what this one had for them
+     * @param bytes used, out of {@code mostBytes}
+     * @param noRoom cacheable responses dropped for lack of space
+     * @param peerHits hits in other nodes' caches
+     * @param peerMisses misses in them
+     * @param peerFailures failed or unusable peer lookups
+     * @param peerServed responses served to peers
      */
     record Figures(
             String policy,
@@ -108,24 +108,24 @@ public interface Caches {
             Disk disk) {}
 
     /**
-     * What there is on disk; all but the first three only rise.
+     * Disk cache statistics; all but the first three numbers are counters.
      *
-     * @param on whether it is in use: the policy says so, and it has not failed
-     * @param found answers that were read from it
-     * @param spoilt what was not as it was written, and not given
+     * @param on whether it is enabled and has not failed
+     * @param found responses read from disk
+     * @param spoilt corrupt entries, which were not served
      */
     record Disk(boolean on, long entries, long bytes, long mostBytes, long found, long spoilt) {
-        /** The policy has none. */
+        /** For a policy without a disk cache. */
         public static final Disk NONE = new Disk(false, 0, 0, 0, 0, 0);
     }
 
     /**
-     * What is not stored any more, by why.
+     * Removals by cause.
      *
-     * @param size made room for others while it was fresh
-     * @param expired made room for others when it was stale
-     * @param replaced by another answer
-     * @param invalidated by an unsafe method, or because of what the backend said
+     * @param size evicted while fresh
+     * @param expired evicted when stale
+     * @param replaced by another response
+     * @param invalidated by an unsafe method or an upstream response
      */
     record Removed(long size, long expired, long replaced, long invalidated, long purged) {}
 }

@@ -5,20 +5,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A consumer, compiled.
+ * A compiled consumer.
  *
- * @param knownGroups patterns of the groups of which it is known whether the consumer is in them: {@link #ALL_GROUPS} unless a
- *     token's issuer, or what a session keeps, leaves some out
- * @param plan what it has subscribed to; empty: nothing that is known
- * @param declared it is one of the document's. Others are named by tokens from outside, so their names are no values of
- *     metrics
- * @param keyBytes its name as bytes: the key of its limits
+ * @param knownGroups patterns of the groups for which membership is known: {@link #ALL_GROUPS} unless the token issuer
+ *     or session omits some
+ * @param plan its subscription; empty if unknown
+ * @param declared whether it is configured. Other names come from external tokens and must not be metric labels
+ * @param keyBytes its name as a rate limit key
  */
 public record ConsumerPlan(
         String name, Set<String> groups, List<String> knownGroups, String plan, boolean declared, byte[] keyBytes) {
     public static final List<String> ALL_GROUPS = List.of("*");
 
-    /** One that no document declares. */
+    /** A consumer that is not in the configuration. */
     public ConsumerPlan(String name, Set<String> groups, byte[] keyBytes) {
         this(name, groups, ALL_GROUPS, "", false, keyBytes);
     }
@@ -27,7 +26,7 @@ public record ConsumerPlan(
         return new ConsumerPlan(name, groups, ALL_GROUPS, plan, true, name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The same, of whom it is not known whether it is in groups that match none of the patterns. */
+    /** A copy whose membership is known only for groups matching the patterns. */
     public ConsumerPlan knownIn(List<String> patterns) {
         return new ConsumerPlan(name, groups, List.copyOf(patterns), plan, declared, keyBytes);
     }

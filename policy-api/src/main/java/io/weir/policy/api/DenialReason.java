@@ -3,19 +3,19 @@ package io.weir.policy.api;
 import io.weir.config.model.EnumWords;
 
 /**
- * Why nobody was let in, for the access log and metrics. Clients are never told (docs/policies/authenticate.md lists what to do about
- * each).
+ * Why a request was denied, for the access log and metrics. Never sent to clients. See docs/policies/authenticate.md
+ * for remedies.
  */
 public enum DenialReason {
-    /** None was sent of a kind that would do. */
+    /** No credential of an accepted kind was sent. */
     NO_CREDENTIAL,
-    /** A key, password or signature that is wrong, expired or nobody's. */
+    /** An invalid, expired or unknown key, password or signature. */
     WRONG_CREDENTIAL,
     /** Sent more than once on a route that forwards credentials. */
     REPEATED_CREDENTIAL,
-    /** It is no token of the kind, or too long. */
+    /** The token is malformed or too long. */
     TOKEN_MALFORMED,
-    /** The issuer has no key of its {@code kid} for its {@code alg}. */
+    /** The issuer has no key for the token's {@code kid} and {@code alg}. */
     TOKEN_KEY,
     TOKEN_SIGNATURE,
     TOKEN_TYPE,
@@ -23,25 +23,25 @@ public enum DenialReason {
     TOKEN_AUDIENCE,
     /** One of {@code required-claims} is missing or has another value. */
     TOKEN_CLAIM,
-    /** It has no end, or a time that is no number. */
+    /** The token has no expiry, or a non-numeric time. */
     TOKEN_TIMES,
     TOKEN_EXPIRED,
     TOKEN_NOT_YET_VALID,
-    /** The issuer says that it is not active. */
+    /** The issuer reports the token as inactive. */
     TOKEN_INACTIVE,
     /** The claim that names the consumer is missing, or longer than 256 characters. */
     TOKEN_WITHOUT_CONSUMER,
-    /** Only consumers of the document are let in, and it is none. */
+    /** The policy requires a configured consumer, and none matches. */
     UNKNOWN_CONSUMER,
     /** The token's subject is only the name of a consumer, and the policy has {@code by-name: false}. */
     NAME_OF_A_CONSUMER,
     REVOKED,
-    /** A rule asks for a group, and the issuer has not told all groups. */
+    /** A rule requires a group, and the issuer omitted some groups. */
     GROUPS_LEFT_OUT;
 
     private final String word = EnumWords.of(this);
 
-    /** As it stands in logs and metrics. */
+    /** The label used in logs and metrics. */
     public String word() {
         return word;
     }

@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The files that a document refers to ({@code file:PATH}), as this node has them. They are read when a revision is staged.
+ * Reads the local files that a configuration references ({@code file:PATH}) during staging.
  *
- * @param folder where relative paths begin: the folder of the node's document
+ * @param folder the base for relative paths: the directory of the node's configuration file
  */
 public record DocumentFiles(Path folder) {
     private static final String SCHEME = "file:";
@@ -33,7 +33,7 @@ public record DocumentFiles(Path folder) {
         }
     }
 
-    /** Where the file is. */
+    /** Resolves a reference to a path. */
     public Path path(String reference) {
         String name = reference.startsWith(SCHEME) ? reference.substring(SCHEME.length()) : reference;
         return folder.resolve(name);

@@ -5,9 +5,9 @@ public interface Filter {
     Outcome onRequest(FilterContext exchange);
 
     enum Outcome {
-        /** Go on with the next filter. */
+        /** Continue with the next filter. */
         CONTINUE,
-        /** {@link FilterContext#deny} or {@link FilterContext#answer} was called: the exchange is answered. */
+        /** The filter has responded with {@link FilterContext#deny} or {@link FilterContext#answer}. */
         ANSWERED,
         /** AWAIT: the filter calls {@link FilterContext#resume} later, on the exchange's loop. */
         WAIT

@@ -4,37 +4,37 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 
 /**
- * An answer of a known length that may still be arriving: sent as a {@link ServedAnswer} is, as fast as it comes. For any number
- * of readers.
+ * A response of known length that may still be arriving. Sent like a {@link ServedAnswer} as data arrives, to any
+ * number of readers.
  *
  * @param head from the status line to the empty line, with {@code Content-Length}; shared
  */
 public record LiveAnswer(byte[] head, Body body) {
     /** Thread-safe. */
     public interface Body {
-        /** When it is complete, in bytes. */
+        /** The final length in bytes. */
         long length();
 
-        /** What has come of it from {@code position} on, {@code most} bytes at most, maybe nothing. Shared, not to be changed. */
+        /** Up to {@code most} received bytes from {@code position}; may be empty. Shared; must not be modified. */
         ByteBuffer from(long position, int most);
 
-        /** It will not become complete. */
+        /** Whether the transfer was aborted. */
         boolean isCut();
 
-        /**
-         * It is cut, and a reader needs more of it: whether that is looked for elsewhere, with the reader's request. Then there is
-         * something to {@link #await}.
-         */
+        /** Tries to resume an aborted body using the reader's request. If true, the reader can {@link #await} more data. */
         default boolean findRest(FilterContext reader) {
             return false;
         }
 
-        /** Somebody reads it from now on: what has come of it stays, and counts, until it has been {@link #leave left} as often. */
+        /** Registers a reader. Received data is retained and accounted for until every reader calls {@link #leave}. */
         void enter();
 
         void leave();
 
-        /** Runs {@code then} on {@code loop}, once, when there is something from {@code position} on or it is cut; not in this call. */
+        /**
+         * Runs {@code then} once on {@code loop}, when data at {@code position} arrives or the body is aborted; never
+         * within this call.
+         */
         void await(long position, Executor loop, Runnable then);
     }
 }

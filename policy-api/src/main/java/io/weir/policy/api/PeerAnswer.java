@@ -2,27 +2,27 @@ package io.weir.policy.api;
 
 import io.weir.protocol.http.ParsedResponse;
 
-/** Whom another node's answer is for. Only on the loop on which it was asked. */
+/** Receives a peer cache's reply, on the requesting loop. */
 public interface PeerAnswer {
     /** @param head valid during the call only */
     void onHead(ParsedResponse head);
 
-    /** There is no answer yet, but it is being worked on: the patience begins anew. */
+    /** The peer reported progress; the timeout restarts. */
     default void onSign() {}
 
-    /** More of the body; the array is the callee's own. */
+    /** Receives body data; the callee owns the array. */
     void onData(byte[] data);
 
-    /** Nothing more of the body has come for a second. Answers whether it is still wanted; asked again after another. */
+    /** Called after each second without body data. Returns whether to keep waiting. */
     boolean onSilence();
 
-    /** All of it has come. Nothing is told afterwards. */
+    /** The reply is complete. No further calls follow. */
     void onEnd();
 
-    /** It cannot be reached, or has not answered in time, or not completely. Nothing is told afterwards. */
+    /** The peer was unreachable, timed out or sent an incomplete reply. No further calls follow. */
     void onFailure();
 
-    /** It was not asked, as there was no connection in time: maybe all are in use. Nothing is told afterwards. */
+    /** The request was not sent, because no connection became available in time. No further calls follow. */
     default void onNotAsked() {
         onFailure();
     }

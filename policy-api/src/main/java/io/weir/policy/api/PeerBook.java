@@ -3,9 +3,9 @@ package io.weir.policy.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The caches of the other nodes, as this one knows them now. Thread-safe, never blocks. */
+/** The currently known peer caches. Thread-safe, never blocks. */
 public interface PeerBook {
-    /** A node that is by itself. */
+    /** For a node without peers. */
     PeerBook NONE = new PeerBook() {
         @Override
         public Circle circle() {
@@ -24,10 +24,10 @@ public interface PeerBook {
     };
 
     /**
-     * Those among which entries are shared out.
+     * The nodes among which entries are distributed.
      *
      * @param self this node
-     * @param members with this node; fewer than two: it is by itself
+     * @param members including this node; fewer than two means no peers
      */
     record Circle(String self, List<String> members) {
         public static final Circle ALONE = new Circle("", List.of());
@@ -48,10 +48,10 @@ public interface PeerBook {
 
     Circle circle();
 
-    /** Null: it is not known how to reach it. */
+    /** Null if the member's address is unknown. */
     @Nullable
     CachePeer peer(String member);
 
-    /** What others have to show here; empty: nobody is let in. */
+    /** The token that peers must present; if empty, all are rejected. */
     String token();
 }

@@ -3,7 +3,7 @@ package io.weir.policy.api;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Octets;
 
-/** The header that has the request id, prepared for comparing and writing. Immutable. */
+/** The request id header name, prepared for matching and writing. Immutable. */
 public final class RequestIdHeader {
     public static final RequestIdHeader DEFAULT = new RequestIdHeader("X-Request-Id");
 

@@ -3,15 +3,15 @@ package io.weir.policy.api;
 import io.weir.protocol.http.Problem;
 
 /**
- * Turns the body of a request into another, on its way to the endpoint. One for the exchange, whatever attempts there are; see
- * {@link FilterContext#translateBody}. Trailers of the client are not told.
+ * Transforms a request body. One per exchange, across all attempts; see {@link FilterContext#translateBody}. Client
+ * trailers are not passed to it.
  */
 public interface RequestTranslation extends BodyTranslation<RequestTranslation.Request> {
-    /** What is made of the body. */
+    /** The translated body. */
     interface Request extends Body {
         /**
-         * In place of {@link #end}: the client is told what is wrong, unless its answer has begun. An endpoint that has part of the
-         * body already will not take it for all.
+         * Call instead of {@link #end} to fail. The client gets the problem unless its response has started. An
+         * endpoint cannot mistake the partial body for a complete one.
          */
         void refuse(Problem problem);
     }

@@ -50,7 +50,7 @@ public final class RouteMatch implements Captures {
         rest = start;
     }
 
-    /** Where the path goes on that {@code /**} stands for, with its slash; the path's end where nothing follows; -1: there is none. */
+    /** The start of the {@code /**} match, including its slash; the path's end if empty; -1 if there is none. */
     public int rest() {
         return rest;
     }

@@ -47,8 +47,8 @@ public record RouteRules(
     }
 
     /**
-     * @param version one of the api's
-     * @param policies its own, and those of the version that backends get
+     * @param version one of the API's
+     * @param policies its own and those of the backend's version
      */
     public static RouteRules of(Api api, Api.Version version, List<Policy> policies) {
         List<Api.Version> chain = api.chain(version);
@@ -94,7 +94,7 @@ public record RouteRules(
         return PolicyKind.of(policy).has(PolicyKind.Rule.CHANGES_BODIES);
     }
 
-    /** Whether responses reach clients in another form than backends give them. */
+    /** Whether responses are transformed. */
     public boolean changeResponses() {
         return adaptations.stream()
                         .anyMatch(one ->

@@ -3,15 +3,15 @@ package io.weir.policy.api;
 import java.nio.ByteBuffer;
 
 /**
- * An answer that a filter has in store: sent as if a backend had just given it, with the edits of the route.
+ * A response stored by a filter. Sent like an upstream response, with the route's edits.
  *
- * @param head from the status line to the empty line; with {@code Content-Length} where there may be a body; shared
- * @param body held for the answer; whoever sends it, or does not, lets it go
- * @param start the first byte of the body that is sent
- * @param length how many are; 0: none (HEAD, 304)
+ * @param head from the status line to the empty line, with {@code Content-Length} if a body is allowed; shared
+ * @param body retained; the recipient must release it, sent or not
+ * @param start the first body byte to send
+ * @param length bytes to send; 0 for HEAD and 304
  */
 public record ServedAnswer(byte[] head, StoredBody body, long start, long length) {
-    /** {@code hasBody}: else it is left out. */
+    /** Omits the body unless {@code hasBody}. */
     public ServedAnswer(byte[] head, ByteBuffer body, boolean hasBody) {
         this(head, StoredBody.of(body), 0, hasBody ? body.remaining() : 0);
     }

@@ -4,7 +4,7 @@ package io.weir.policy.api;
 public enum Stage {
     /** First, so that all problem responses have the id. */
     REQUEST_ID,
-    /** Before all that may reject a request, so that pages can read problem responses. */
+    /** Before any filter that may reject, so that pages can read problem responses. */
     CORS,
     GRPC_WEB_CALL,
     HTTPS,
@@ -20,7 +20,7 @@ public enum Stage {
     GRAPHQL,
     CACHE,
     COMPRESS,
-    /** After all that may reject a call. */
+    /** After all filters that may reject a call. */
     GRPC_WEB_BODY,
     ENTITY_TAGS,
     TRANSFORM,

@@ -3,28 +3,25 @@ package io.weir.policy.api;
 import java.nio.ByteBuffer;
 
 /**
- * The bytes of a stored answer's body, without framing. Whoever reads them holds them meanwhile: what is dropped from the store
- * stays where it is until all who hold it have let it go. Thread-safe.
+ * The unframed, reference-counted body of a stored response. An evicted body stays valid until all readers release it.
+ * Thread-safe.
  */
 public interface StoredBody {
-    /** None. */
+    /** The empty body. */
     StoredBody NONE = of(ByteBuffer.allocate(0));
 
     long length();
 
-    /**
-     * Some bytes from {@code position} on, at least one where there are any and {@code most} at most: a view, to be read while the
-     * body is held.
-     */
+    /** A view of up to {@code most} bytes from {@code position}, non-empty if any remain. Valid while retained. */
     ByteBuffer from(long position, int most);
 
-    /** Holds it; false: it is gone. */
+    /** Adds a reference; returns false if the body is already freed. */
     boolean retain();
 
-    /** Lets it go, once for each time that it was held. */
+    /** Drops one reference. */
     void release();
 
-    /** Bytes that the garbage collector looks after; neither they nor the buffer's position are to change. */
+    /** Wraps a garbage-collected buffer, whose content and position must not change. */
     static StoredBody of(ByteBuffer bytes) {
         return new StoredBody() {
             @Override

@@ -1,14 +1,14 @@
 package io.weir.policy.api;
 
 /**
- * How long a credential shows who somebody is: requests are checked when they come, and what goes on for longer is ended when
- * this is over. Thread-safe, never blocks, allocates nothing.
+ * How long a credential stays valid. Requests are checked on arrival, and long-lived exchanges are ended when it
+ * expires or is revoked. Thread-safe; never blocks or allocates.
  */
 public interface Tenure {
-    /** It does not end. */
+    /** Never expires. */
     Tenure ENDLESS = new Tenure() {};
 
-    /** Unix milliseconds; a session that is used meanwhile moves it. */
+    /** The expiry in Unix milliseconds; session activity extends it. */
     default long endMillis() {
         return Long.MAX_VALUE;
     }
@@ -17,12 +17,12 @@ public interface Tenure {
         return false;
     }
 
-    /** While it stays, {@link #isRevoked} does not become true. */
+    /** {@link #isRevoked} cannot become true while this is unchanged. */
     default long version() {
         return 0;
     }
 
-    /** Until the first of the two is over; both look at the same revocations. */
+    /** Valid while both are. Both must use the same revocations. */
     default Tenure and(Tenure other) {
         Tenure one = this;
         return new Tenure() {
@@ -43,7 +43,7 @@ public interface Tenure {
         };
     }
 
-    /** Until then at most. */
+    /** Valid until this time at the latest. */
     default Tenure until(long millis) {
         return millis == Long.MAX_VALUE
                 ? this

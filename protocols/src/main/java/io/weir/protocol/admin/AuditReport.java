@@ -7,23 +7,23 @@ import java.util.List;
 /**
  * {@code GET /v1/audit}.
  *
- * @param entries the oldest first
- * @param next the id to go on after; empty: there is no more
+ * @param entries oldest first
+ * @param next the cursor for the next page; empty on the last
  */
 public record AuditReport(List<Entry> entries, String next) {
     /**
-     * One thing that was done or tried.
+     * One action or attempt.
      *
-     * @param id time, node and number: rises on each node
+     * @param id time, node and sequence number; increasing per node
      * @param at RFC 3339
-     * @param node that was asked
-     * @param who the caller's name; left out when nobody is known
-     * @param problem the name of the answer's problem
-     * @param before the live revision when it began
-     * @param after and when it was answered
-     * @param changes what changed, one line each
-     * @param previous hash of the node's entry before this one
-     * @param hash SHA-256 of this entry as it is in the file, up to its hash
+     * @param node that handled the request
+     * @param who the caller; omitted if unauthenticated
+     * @param problem the problem type of the response
+     * @param before the live revision at the start
+     * @param after the live revision at the response
+     * @param changes one line each
+     * @param previous the hash of the node's previous entry
+     * @param hash SHA-256 of this entry as stored, up to the hash
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @JsonPropertyOrder({

@@ -3,27 +3,27 @@ package io.weir.protocol.admin;
 import java.util.List;
 
 /**
- * {@code GET /v1/cache}: the caches of the node that is asked.
+ * {@code GET /v1/cache}: the caches of the queried node.
  *
- * @param trusted it knows of all purges; else nothing stored is given
+ * @param trusted whether it has all purges; otherwise it serves nothing from cache
  */
 public record CachesReport(boolean trusted, List<Cache> caches) {
     /**
-     * One policy's; counts are from the node's start, or from when the policy began to say what it says.
+     * One policy's cache. Counters start at node startup or the last policy change.
      *
-     * @param entries stored answers, and for each URL whose answers differ one more
-     * @param bytes that they take, of {@code mostBytes}
-     * @param hits given while fresh
-     * @param stale given although stale
-     * @param misses the backend was asked
-     * @param revalidated the backend said that what was stored still holds
+     * @param entries stored responses, plus one per URL with variants
+     * @param bytes in use, out of {@code mostBytes}
+     * @param hits served fresh
+     * @param stale served stale
+     * @param misses forwarded to the backend
+     * @param revalidated confirmed by the backend
      * @param coalesced requests that waited for another
-     * @param passed the cache had no say
-     * @param noRoom answers that could have been stored if there had been room
-     * @param peerHits other nodes' caches had what this one had not
-     * @param peerMisses they had not either
-     * @param peerFailures one of them could not be asked, or what it had not be used
-     * @param peerServed this one had it for them
+     * @param passed bypassed the cache
+     * @param noRoom cacheable responses not stored for lack of memory
+     * @param peerHits local misses served by a peer
+     * @param peerMisses local misses that peers also missed
+     * @param peerFailures unreachable peers or unusable replies
+     * @param peerServed responses served to peers
      */
     public record Cache(
             String policy,
@@ -46,20 +46,20 @@ public record CachesReport(boolean trusted, List<Cache> caches) {
             Disk disk) {}
 
     /**
-     * What there is on disk.
+     * The disk tier.
      *
-     * @param on whether it is in use: the policy says so, and it has not failed
-     * @param found answers that were read from it
-     * @param spoilt what was not as it was written, and not given
+     * @param on whether it is configured and has not failed
+     * @param found responses read from it
+     * @param spoilt corrupt records, which were not served
      */
     public record Disk(boolean on, long entries, long bytes, long mostBytes, long found, long spoilt) {}
 
     /**
-     * What is not stored any more, by why.
+     * Removed entries by cause.
      *
-     * @param size made room for others while it was fresh
-     * @param expired made room for others when it was stale
-     * @param invalidated by an unsafe method, or because of what the backend said
+     * @param size evicted while fresh
+     * @param expired evicted while stale
+     * @param invalidated by an unsafe method or a backend response
      */
     public record Removed(long size, long expired, long replaced, long invalidated, long purged) {}
 }

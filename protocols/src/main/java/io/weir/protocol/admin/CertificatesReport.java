@@ -4,26 +4,26 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /v1/certificates}: as the node that is asked has them, without their keys. */
+/** {@code GET /v1/certificates}: the queried node's certificates, without keys. */
 public record CertificatesReport(List<Certificate> certificates) {
     public CertificatesReport {
         certificates = List.copyOf(certificates);
     }
 
     /**
-     * Times as RFC 3339. What concerns the certificate itself is left out when there is none that can be used.
+     * Times are RFC 3339. Certificate details are omitted if there is no usable certificate.
      *
      * @param source {@code file:PATH} or {@code env:NAME} of its chain, {@code uploaded} or {@code acme}
-     * @param live whether the live document has it
-     * @param listeners of the live document that show it
-     * @param names DNS names and addresses that it covers
+     * @param live whether it is in the live configuration
+     * @param listeners the live listeners that serve it
+     * @param names the DNS names and addresses it covers
      * @param key e.g. {@code EC P-256}
-     * @param chain subjects, the leaf's first
-     * @param daysLeft until the first of the chain ends, rounded down; negative when that is over
+     * @param chain subjects, leaf first
+     * @param daysLeft until the earliest expiry in the chain, rounded down; negative once expired
      * @param sha256 of the leaf in DER, lower-case hex
      * @param since when it was read, uploaded or issued
-     * @param problem what should be looked after
-     * @param order of one that the cluster orders by ACME
+     * @param problem an issue that needs attention
+     * @param order the ACME status, if applicable
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Certificate(
@@ -47,21 +47,22 @@ public record CertificatesReport(List<Certificate> certificates) {
             @Nullable Order order) {}
 
     /**
-     * How ordering goes. Times as RFC 3339.
+     * The status of an ACME order. Times are RFC 3339.
      *
-     * @param state {@code waiting}, {@code ordering}, {@code held} or {@code failed} (there may be one from before)
-     * @param failures attempts since the last one that was good
-     * @param last when the last attempt began
-     * @param next when the next one is due
+     * @param state {@code waiting}, {@code ordering}, {@code held} or {@code failed} (an earlier certificate may
+     *     remain)
+     * @param failures attempts since the last success
+     * @param last the start of the last attempt
+     * @param next when the next is due
      * @param problem why the last one failed
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Order(String state, int failures, String last, String next, String problem) {}
 
     /**
-     * What became of an upload or a removal.
+     * The result of an upload or removal.
      *
-     * @param everywhere whether every member has it on disk; the others get it when they can be reached
+     * @param everywhere whether every member has it on disk; the others get it once reachable
      */
     public record Changed(String name, boolean everywhere) {}
 }

@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/cluster}: as the node that was asked sees it.
+ * {@code GET /v1/cluster}: the queried node's view.
  *
- * @param leader name of the leading member; empty while there is none
- * @param isolated this node cannot reach a majority of the members: it serves, and refuses changes
- * @param revisionAgreed every member is known to have the same revision live
- * @param cutOff nodes that were removed because they could not be reached, but may serve on
- * @param healthAgreed every member is known to have come to the same verdicts
+ * @param leader empty while there is none
+ * @param isolated this node cannot reach a majority; it serves traffic but rejects changes
+ * @param revisionAgreed all members report the same live revision
+ * @param cutOff nodes removed as unreachable, which may still be serving
+ * @param healthAgreed all members report the same endpoint health
  */
 public record ClusterReport(
         String leader,
@@ -26,9 +26,9 @@ public record ClusterReport(
     }
 
     /**
-     * @param status {@code joining}, {@code up}, {@code leaving}, {@code exiting}, {@code down}
-     * @param revision of the document that is live there; absent when it did not answer
-     * @param healthView sixteen hex digits over its verdicts; absent when it has not told them
+     * @param status {@code joining}, {@code up}, {@code leaving}, {@code exiting} or {@code down}
+     * @param revision its live revision; absent if it did not reply
+     * @param healthView a 16-digit hex hash of its endpoint health; absent if not reported
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Member(

@@ -3,13 +3,13 @@ package io.weir.protocol.admin;
 import java.util.List;
 
 /**
- * {@code PUT /v1/config}, when it was accepted.
+ * The response to an accepted {@code PUT /v1/config}.
  *
- * @param revision the new one; with {@code dryRun} the one that it would be
- * @param hash lower-case hex SHA-256 of the canonical document
+ * @param revision the new revision, or the prospective one with {@code dryRun}
+ * @param hash lower-case hex SHA-256 of the canonical configuration
  * @param changes one line each, e.g. {@code "route canary: changed"}
- * @param missing nodes that were removed from the cluster because they could not be reached, but may serve an older revision
- * @param warnings one line each: what clients will stumble over, but what is no mistake of the document
+ * @param missing nodes removed as unreachable, which may serve an older revision
+ * @param warnings valid settings that may cause trouble for clients, one line each
  */
 public record ConfigReport(
         long revision, String hash, boolean dryRun, List<String> changes, List<String> warnings, List<String> missing) {

@@ -5,12 +5,12 @@ import java.util.List;
 /**
  * {@code GET /v1/limits?policy=&key=}: one bucket.
  *
- * @param ratePerSecond tokens that are refilled every second
- * @param burst the most that the bucket holds, leases included
- * @param tokens what its owner can still hand out now
- * @param leased handed out to nodes, not yet expired or returned
- * @param owner name or address of the node that owns the bucket; empty when it is missing now
- * @param leases what each node holds
+ * @param ratePerSecond the refill rate
+ * @param burst the capacity, including leases
+ * @param tokens available at the owner
+ * @param leased granted to nodes and not yet expired or returned
+ * @param owner the owning node's name or address; empty if unavailable
+ * @param leases per node
  */
 public record LimitView(
         String policy,
@@ -27,7 +27,7 @@ public record LimitView(
 
     /**
      * @param node name or address
-     * @param expiresInMillis until the owner takes it as spent
+     * @param expiresInMillis until the owner counts it as spent
      */
     public record Lease(String node, long tokens, long expiresInMillis) {}
 }

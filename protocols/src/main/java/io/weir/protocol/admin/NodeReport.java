@@ -5,11 +5,11 @@ import java.util.List;
 /**
  * {@code GET /v1/nodes/self}.
  *
- * @param transport how the data plane talks to the kernel here: {@code io_uring}, {@code epoll} or {@code nio}
- * @param tls who does the cryptography of TLS here: BoringSSL, or the JDK where that cannot be loaded
- * @param revision of the document that is live here; 0 before the first
- * @param adminAddress {@code host:port} that answers this
- * @param clusterAddress {@code host:port} for the other nodes; empty before the node has begun to join
+ * @param transport {@code io_uring}, {@code epoll} or {@code nio}
+ * @param tls the TLS provider: BoringSSL, or the JDK if that cannot be loaded
+ * @param revision the live revision; 0 before the first
+ * @param adminAddress {@code host:port} of the admin API
+ * @param clusterAddress {@code host:port} for other nodes; empty before joining starts
  */
 public record NodeReport(
         String name,

@@ -5,13 +5,13 @@ import io.weir.protocol.http.Problem;
 import java.util.List;
 
 /**
- * Every error of the admin API (RFC 9457, {@code application/problem+json}); what is empty is left out.
+ * An admin API error (RFC 9457, {@code application/problem+json}). Empty members are omitted.
  *
  * @param type {@code urn:weir:problem:NAME}
- * @param field the header, query parameter or path segment that is wrong
- * @param expected what would have been right
- * @param node the member that refused
- * @param errors every mistake of a document
+ * @param field the invalid header, query parameter or path segment
+ * @param expected describes valid values
+ * @param node the member that rejected the request
+ * @param errors all configuration errors
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ProblemReport(
@@ -39,7 +39,7 @@ public record ProblemReport(
                 List.of());
     }
 
-    /** With the part of the request that is wrong. */
+    /** A copy that names the invalid part of the request. */
     public ProblemReport at(String newField, String newExpected) {
         return new ProblemReport(type, title, status, detail, newField, newExpected, node, errors);
     }
@@ -53,10 +53,10 @@ public record ProblemReport(
     }
 
     /**
-     * @param line from 1
-     * @param column from 1
-     * @param path the field, e.g. {@code upstreams[2].timeouts.connect}; empty for the document itself
-     * @param expected what would be right; may be empty
+     * @param line 1-based
+     * @param column 1-based
+     * @param path the field, e.g. {@code upstreams[2].timeouts.connect}; empty for the root
+     * @param expected describes valid values; may be empty
      */
     public record DocumentMistake(int line, int column, String path, String message, String expected) {}
 }

@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * {@code GET /health/ready}.
  *
- * @param waitingFor what is missing; empty when the node takes traffic
- * @param isolated it takes traffic, but cannot reach a majority of the cluster
+ * @param waitingFor unmet conditions; empty when ready
+ * @param isolated the node serves traffic but cannot reach a majority
  */
 public record ReadyReport(boolean ready, List<String> waitingFor, boolean isolated) {
     public ReadyReport {

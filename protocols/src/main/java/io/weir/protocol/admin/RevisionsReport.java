@@ -2,20 +2,19 @@ package io.weir.protocol.admin;
 
 import java.util.List;
 
-/** {@code GET /v1/config/revisions}: the configurations that the node that is asked still has, the newest first. */
+/** {@code GET /v1/config/revisions}: the revisions retained by the queried node, newest first. */
 public record RevisionsReport(List<Revision> revisions) {
     public RevisionsReport {
         revisions = List.copyOf(revisions);
     }
 
     /**
-     * One of them.
-     *
      * @param id for {@code GET /v1/config/revisions/{id}}
      * @param revision its number
-     * @param state {@code live}, {@code earlier}, or {@code apart}: it was live on this node, and is none of the cluster's
+     * @param state {@code live}, {@code earlier} or {@code apart} (was live on this node, but is not in the cluster's
+     *     history)
      * @param at when it was proposed, ISO 8601
-     * @param by who proposed it
+     * @param by the author
      */
     public record Revision(String id, long revision, String state, String at, String by) {}
 }

@@ -6,26 +6,26 @@ import java.util.List;
 /**
  * {@code GET /v1/revocations}.
  *
- * @param count all there are
- * @param revocations some of them, in the order of their ids
+ * @param count the total
+ * @param revocations a subset, ordered by id
  */
 public record RevocationsReport(int count, List<Revocation> revocations) {
     /**
-     * Times as RFC 3339.
+     * Times are RFC 3339.
      *
      * @param kind {@code api-key}, {@code consumer}, {@code token} or {@code session}
-     * @param expires when it is forgotten; empty: never
-     * @param by who revoked it
+     * @param expires empty for never
+     * @param by the author
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Revocation(String id, String kind, String value, String at, String expires, String by) {}
 
     /**
-     * How far a revocation, or taking one back, has come.
+     * The replication status of a revocation or its removal.
      *
-     * @param applied the nodes on which it holds
-     * @param missing the members that did not say so within a second
-     * @param at when that was known
+     * @param applied the nodes where it is in effect
+     * @param missing members that did not confirm within a second
+     * @param at the time of this status
      */
     public record Applied(String id, List<String> applied, List<String> missing, String at) {}
 }

@@ -3,18 +3,18 @@ package io.weir.protocol.admin;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
-/** {@code GET /v1/routes}: what is live on the node that was asked. Each version of an api is a route. */
+/** {@code GET /v1/routes}: the queried node's live routes. Each API version is a route. */
 public record RoutesReport(long revision, List<Route> routes) {
     public RoutesReport {
         routes = List.copyOf(routes);
     }
 
     /**
-     * What is empty is left out.
+     * Empty members are omitted.
      *
-     * @param name the route's, or {@code api/version}
-     * @param versionBy where an api's version is named, e.g. {@code header:X-Version}
-     * @param headers and {@code query}: {@code NAME} or {@code NAME=VALUE}
+     * @param name the route name or {@code api/version}
+     * @param versionBy how the version is selected, e.g. {@code header:X-Version}
+     * @param headers {@code NAME} or {@code NAME=VALUE}; likewise {@code query}
      * @param to e.g. {@code "orders (weight 95)"}, {@code "redirect 308 /new"}, {@code "respond 204"}
      * @param deprecated ISO date
      * @param sunset ISO date

@@ -4,17 +4,17 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
- * {@code GET /v1/cache/lookup}: what the node that is asked has stored for a URL.
+ * {@code GET /v1/cache/lookup}: the queried node's entries for a URL.
  *
- * @param trusted it knows of all purges; else nothing stored is given
+ * @param trusted whether it has all purges; otherwise it serves nothing from cache
  */
 public record StoredReport(boolean trusted, List<Answer> answers) {
     /**
-     * A stored answer; several where they differ by fields of requests, or by what the policy's key has.
+     * One stored variant, by request headers or the policy's key.
      *
      * @param age in seconds
-     * @param ttl how long it is still fresh, in seconds; 0 or less: it is stale
-     * @param bytes of its body
+     * @param ttl the remaining freshness in seconds; 0 or less if stale
+     * @param bytes the body size
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Answer(

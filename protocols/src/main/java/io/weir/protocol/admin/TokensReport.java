@@ -3,14 +3,14 @@ package io.weir.protocol.admin;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
-/** {@code GET /v1/tokens}: never the secrets. */
+/** {@code GET /v1/tokens}. Never includes secrets. */
 public record TokensReport(List<Token> tokens) {
     /**
-     * Times as RFC 3339; what is not known is left out.
+     * Times are RFC 3339; unknown values are omitted.
      *
-     * @param expires left out: never
-     * @param by who made it
-     * @param lastUsed to some minutes; left out: never
+     * @param expires omitted for never
+     * @param by the creator
+     * @param lastUsed accurate to a few minutes; omitted if never used
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Token(
@@ -19,9 +19,9 @@ public record TokensReport(List<Token> tokens) {
     /**
      * {@code POST /v1/tokens}.
      *
-     * @param secret the token, told here and never again
-     * @param applied the nodes that know it
-     * @param missing the members that did not say so within a second
+     * @param secret the token, shown only once
+     * @param applied the nodes that have it
+     * @param missing members that did not confirm within a second
      */
     public record Issued(Token token, String secret, List<String> applied, List<String> missing) {
         @Override

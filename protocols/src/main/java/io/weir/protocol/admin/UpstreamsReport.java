@@ -2,7 +2,7 @@ package io.weir.protocol.admin;
 
 import java.util.List;
 
-/** {@code GET /v1/upstreams}: as the node that was asked has decided; the others decide the same. */
+/** {@code GET /v1/upstreams}: the queried node's view, on which all nodes converge. */
 public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
     public UpstreamsReport {
         upstreams = List.copyOf(upstreams);
@@ -10,7 +10,7 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
 
     /**
      * @param balance e.g. {@code least-request}
-     * @param tls {@code none}, {@code verified}, or {@code unverified} where whoever answers is believed
+     * @param tls {@code none}, {@code verified}, or {@code unverified} if certificate verification is disabled
      */
     public record Upstream(String name, String balance, String tls, List<Endpoint> endpoints) {
         public Upstream {
@@ -20,9 +20,9 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
 
     /**
      * @param endpoint {@code host:port}
-     * @param inFlight exchanges under way in the whole cluster
-     * @param reasons why it is not usable or drains
-     * @param probers members that probe it
+     * @param inFlight active exchanges across the cluster
+     * @param reasons why it is unusable or draining
+     * @param probers the members that probe it
      */
     public record Endpoint(
             String endpoint,
@@ -41,8 +41,8 @@ public record UpstreamsReport(String healthView, List<Upstream> upstreams) {
     /**
      * {@code POST /v1/upstreams/{u}/endpoints/{e}/drain} and {@code /undrain}.
      *
-     * @param applied names of the nodes that know it
-     * @param missing those that did not say so in time, and nodes that were removed because they could not be reached, but may serve on
+     * @param applied the nodes that confirmed
+     * @param missing nodes that did not confirm in time, or were removed as unreachable and may still be serving
      */
     public record Drained(
             String upstream, String endpoint, boolean draining, List<String> applied, List<String> missing) {

@@ -3,25 +3,25 @@ package io.weir.protocol.admin;
 import java.util.List;
 
 /**
- * Who calls which version of an api, over all nodes.
+ * Cluster-wide usage of an API's versions.
  *
- * @param nodes whose counts these are
- * @param missing names of the members that did not answer in time; what they last told is counted
+ * @param nodes the nodes counted
+ * @param missing members that did not reply in time; their last report is used
  */
 public record VersionsReport(
         String api, long revision, List<Node> nodes, List<String> missing, List<Version> versions) {
     /**
-     * @param since since when it has counted; counts begin anew with each start of a node
-     * @param member false: it has left, and this is what it told last
+     * @param since the start of counting, which resets on restart
+     * @param member false if it has left and this is its last report
      */
     public record Node(String name, String since, boolean member) {}
 
     /**
-     * @param adapts the version that it is made of; empty: it is one of its own
+     * @param adapts its base version; empty if not adapted
      * @param deprecated a date, or empty
      * @param sunset a date, or empty
-     * @param requests of the last hour, of the last 24 hours, since the nodes began to count
-     * @param lastSeen the time of the last one, to some seconds; empty: none is known
+     * @param requests in the last hour, the last 24 hours and in total
+     * @param lastSeen the last request, accurate to a few seconds; empty if none
      */
     public record Version(
             String name,
@@ -36,11 +36,11 @@ public record VersionsReport(
     public record Requests(long hour, long day, long total) {}
 
     /**
-     * Who called it; those that called last first.
+     * A caller, listed most recent first.
      *
-     * @param kind {@code consumer}, {@code network} (where nobody is known) or {@code other} (all that there was no room for)
-     * @param name of the consumer, or the network
-     * @param nodes names of those that were called
+     * @param kind {@code consumer}, {@code network} (unauthenticated) or {@code other} (overflow)
+     * @param name the consumer or network
+     * @param nodes the nodes it called
      */
     public record Caller(String kind, String name, Requests requests, String lastSeen, List<String> nodes) {}
 }

@@ -1,6 +1,4 @@
-/**
- * What the admin API says: one record an answer. Values only; sees only the JDK and Jackson annotations.
- */
+/** Admin API responses, one record each. Depends only on the JDK and Jackson annotations. */
 @NullMarked
 package io.weir.protocol.admin;
 

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * To the agent that keeps the gateway document on one node. An epoch belongs to one incarnation of the
- * writer and rises with each; an agent ignores every epoch that is older than one it has reported to.
+ * Messages to a node's configuration agent. The epoch increases with each incarnation of the writer; an agent ignores
+ * epochs older than one it has reported to.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
@@ -19,10 +19,10 @@ import org.apache.pekko.actor.typed.ActorRef;
     @JsonSubTypes.Type(value = ConfigAgentMessage.Fetch.class, name = "fetch")
 })
 public sealed interface ConfigAgentMessage extends ClusterMessage {
-    /** The role of members that take a configuration as it was submitted; those of earlier releases read nothing but JSON. */
+    /** The role of members that accept a configuration as submitted. Earlier releases read only JSON. */
     String READS_YAML = "reads-yaml";
 
-    /** From the writer, and valid as long as no newer one has been heard of. */
+    /** Sent by the writer; valid until a newer epoch is seen. */
     sealed interface OfWriter extends ConfigAgentMessage {
         long epoch();
     }
@@ -30,7 +30,7 @@ public sealed interface ConfigAgentMessage extends ClusterMessage {
     /** A new writer asks for the agent's report. */
     record Lead(long epoch) implements OfWriter {}
 
-    /** First phase: fetch the document from {@code source}, stage it, keep it on disk as a candidate. */
+    /** First phase: fetch the configuration from {@code source}, stage it and persist it as a candidate. */
     record Prepare(
             long epoch,
             long round,
@@ -39,13 +39,13 @@ public sealed interface ConfigAgentMessage extends ClusterMessage {
             ActorRef<ConfigWriterMessage> replyTo)
             implements OfWriter {}
 
-    /** Second phase: the candidate of the round is live. */
+    /** Second phase: activate the round's candidate. */
     record Commit(long epoch, long round, ActorRef<ConfigWriterMessage> replyTo) implements OfWriter {}
 
     /**
-     * Forget whatever candidate there is.
+     * Discards any candidate.
      *
-     * @param burn its number may have been live on a member that is gone, so it is never given again
+     * @param burn never reuse its number, which may have been live on a departed member
      */
     record Abort(long epoch, boolean burn) implements OfWriter {}
 
@@ -53,15 +53,15 @@ public sealed interface ConfigAgentMessage extends ClusterMessage {
     record CatchUp(long epoch, ConfigMark mark, ActorRef<ConfigAgentMessage> source) implements OfWriter {}
 
     /**
-     * What the agent has on disk is what the cluster has live.
+     * Confirms that the agent's stored revision is live.
      *
-     * @param highest no number up to this one is given to a new revision; whoever writes next must know
+     * @param highest the highest number used, which future writers must not reuse
      */
     record Current(long epoch, long revision, long highest) implements OfWriter {}
 
-    /** Asks for one part of a document, counted from 0. */
+    /** Requests one chunk of a configuration, by 0-based index. */
     record Fetch(String hash, int index, ActorRef<Chunk> replyTo) implements ConfigAgentMessage {}
 
-    /** @param count how many parts the document has; 0: it is not here */
+    /** @param count the total number of chunks; 0 if the configuration is not available */
     record Chunk(String hash, int index, int count, byte[] bytes) implements ClusterMessage {}
 }

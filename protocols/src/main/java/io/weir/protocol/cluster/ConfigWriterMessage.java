@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** To the one writer of the gateway document. {@code member} is a member's unique address. */
+/** Messages to the singleton configuration writer. {@code member} is a member's unique address. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ConfigWriterMessage.Report.class, name = "report"),
@@ -18,11 +18,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 })
 public sealed interface ConfigWriterMessage extends ClusterMessage {
     /**
-     * What a node has on disk; sent regularly and after each change.
+     * A node's persisted state, sent periodically and after each change.
      *
-     * @param epoch the newest writer it has heard of; 0: none
-     * @param candidate the number of the revision that is staged but undecided; 0: none
-     * @param highest no number up to this one may be given to a new revision
+     * @param epoch the newest writer epoch seen; 0 if none
+     * @param candidate the staged but undecided revision; 0 if none
+     * @param highest the highest number that must not be reused
      */
     record Report(
             String member,
@@ -36,7 +36,7 @@ public sealed interface ConfigWriterMessage extends ClusterMessage {
 
     record Staged(long epoch, long round, String member) implements ConfigWriterMessage {}
 
-    /** @param refused the document cannot be staged there; else it could not be fetched or stored */
+    /** @param refused true if staging rejected the configuration; false if fetching or storing failed */
     record NotStaged(long epoch, long round, String member, String reason, boolean refused)
             implements ConfigWriterMessage {}
 
@@ -46,12 +46,12 @@ public sealed interface ConfigWriterMessage extends ClusterMessage {
     record NotCommitted(long epoch, long round, String member, String reason) implements ConfigWriterMessage {}
 
     /**
-     * Proposes a document that {@code source} hands out.
+     * Proposes a configuration available from {@code source}.
      *
-     * @param ifMatch the live revision it was made from; -1: whatever is live, as only nodes of release 0.1.0 say
-     * @param initial it is the document that a node was started with
-     * @param repeated not the first time: another writer may have heard it, and decided it
-     * @param patienceMillis after this time nobody waits for it any more, and it must not begin; 0: not told (release 0.1.0)
+     * @param ifMatch the live revision it is based on; -1 for any (sent only by release 0.1.0)
+     * @param initial whether it is a node's startup configuration
+     * @param repeated a retry, which an earlier writer may already have decided
+     * @param patienceMillis the caller's timeout, after which it must not start; 0 from release 0.1.0
      */
     record Propose(
             String hash,
@@ -74,19 +74,19 @@ public sealed interface ConfigWriterMessage extends ClusterMessage {
     /**
      * Live revisions by node name.
      *
-     * @param live the cluster's; -1: the writer does not know it yet; 0: none, or not told (release 0.1.0)
+     * @param live the cluster's revision; -1 if not yet known; 0 if none, or from release 0.1.0
      */
     record Revisions(Map<String, Long> byNode, long live) implements ClusterMessage {}
 
     /**
-     * What became of a proposal.
+     * The result of a proposal.
      *
-     * @param base the revision before; equal to {@code revision} when nothing changed; -1: it is not known whether anything did
-     * @param node who refused; may be empty
+     * @param base the previous revision; equals {@code revision} if nothing changed, -1 if unknown
+     * @param node the node that rejected it; may be empty
      */
     record Decided(Verdict verdict, long revision, long base, String node, String reason) implements ClusterMessage {}
 
-    /** As the outcomes of the node's configuration desk. */
+    /** Mirrors the outcomes of the node's configuration service. */
     enum Verdict {
         ACCEPTED,
         STALE,

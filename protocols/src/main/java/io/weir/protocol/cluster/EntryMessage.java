@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Asks a node whether shared entries have come to it and are in force there. */
+/** Checks whether shared entries have been replicated to a node and applied. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = EntryMessage.Await.class, name = "await"),
@@ -12,17 +12,17 @@ import org.apache.pekko.actor.typed.ActorRef;
 })
 public sealed interface EntryMessage extends ClusterMessage {
     /**
-     * Answered as soon as the node holds the entry; not at all when that does not come about within seconds.
+     * The node replies once it has the entry, or never if that takes more than a few seconds.
      *
-     * @param text what the entry is to be; empty: it is to be gone
+     * @param text the expected value; empty for a removal
      */
     record Await(String id, String text, ActorRef<Held> replyTo) implements EntryMessage {}
 
     /**
-     * Asks whether another node holds the same entries. Only for members with the role {@link #COMPARES}: those of release 0.1.0 do not
-     * know it.
+     * Checks whether another node has the same entries. Only for members with the role {@link #COMPARES}; release 0.1.0
+     * does not support it.
      *
-     * @param look told in the reply
+     * @param look echoed in the reply
      * @param digest of all entries
      */
     record Compare(int look, long digest, ActorRef<Compared> replyTo) implements EntryMessage {}

@@ -3,19 +3,20 @@ package io.weir.protocol.cluster;
 import java.util.List;
 
 /**
- * What an owner that stops in peace leaves to the next one, in distributed data. Durations, since clocks differ.
+ * State that a gracefully stopping owner hands to its successor through distributed data. Uses durations, because
+ * clocks differ.
  *
- * @param incarnation of the owner that stopped
+ * @param incarnation of the stopped owner
  */
 public record LimitCarry(
         int partition, long incarnation, List<Silence> silences, List<LimitTerms> terms, List<Bucket> buckets)
         implements ClusterMessage {
-    /** Since so long ago these members were silent. */
+    /** Members that have been unresponsive for {@code ageNanos}. */
     public record Silence(long ageNanos, List<Member> members) {}
 
     /**
-     * @param told the members that it knew of
-     * @param gainsNanos for so long its share may have gained tokens; 0 from owners that do not report it
+     * @param told the member list that it had
+     * @param gainsNanos how long its share may have been refilling; 0 from owners that do not report it
      */
     public record Member(String name, List<String> told, long gainsNanos) {}
 

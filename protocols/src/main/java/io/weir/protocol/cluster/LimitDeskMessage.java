@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** To the limit desk that each node runs. Nodes are named by their unique addresses. */
+/** Messages to each node's rate limit service. Nodes are identified by unique address. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = LimitDeskMessage.Grants.class, name = "grants"),
@@ -13,27 +13,27 @@ import org.apache.pekko.actor.typed.ActorRef;
     @JsonSubTypes.Type(value = LimitDeskMessage.Pongs.class, name = "pongs")
 })
 public sealed interface LimitDeskMessage extends ClusterMessage {
-    /** An owner's answers to one {@link LimitMessage.Asks}. */
+    /** An owner's reply to one {@link LimitMessage.Asks}. */
     record Grants(long incarnation, List<LimitTerms> terms, List<Grant> grants) implements LimitDeskMessage {}
 
     /**
-     * @param lease 0 when nothing was granted
-     * @param lifeNanos from {@code askSent}
-     * @param pauseNanos nothing more is to be had for so long; 0 when asking again makes sense
-     * @param rest what the bucket has beside all leases; 0 from owners that do not report it
+     * @param lease 0 if nothing was granted
+     * @param lifeNanos counted from {@code askSent}
+     * @param pauseNanos the time until tokens are available; 0 allows an immediate retry
+     * @param rest the bucket's unleased tokens; 0 from owners that do not report it
      */
     record Grant(
             int terms, byte[] key, long lease, long tokens, long lifeNanos, long pauseNanos, long askSent, long rest) {}
 
     /**
-     * The pings of all partitions that one node owns, and a sign of life if it owns none.
+     * The pings of all partitions that a node owns, or a plain heartbeat if it owns none.
      *
-     * @param fenced the sender has lost the majority and only looks for members
-     * @param echo the receiver's time from its last pong, {@link Long#MIN_VALUE} if there was none
-     * @param lagNanos by how much a majority was in touch earlier than that pong came
+     * @param fenced the sender has lost the majority and is only probing for members
+     * @param echo the receiver's timestamp from its last pong; {@link Long#MIN_VALUE} if none
+     * @param lagNanos how long before that pong the sender last had contact with a majority
      * @param members all that may have a share
-     * @param partitions what the sender owns, with {@code incarnations} in the same order
-     * @param reporting partitions whose owner is new and wants to know what the receiver holds
+     * @param partitions owned by the sender, parallel to {@code incarnations}
+     * @param reporting partitions whose new owner requests the receiver's holdings
      */
     record Pings(
             String node,
@@ -49,11 +49,11 @@ public sealed interface LimitDeskMessage extends ClusterMessage {
             implements LimitDeskMessage {}
 
     /**
-     * Answers {@link Pings}: all shares of those partitions have been dropped, but for the refused.
+     * The reply to {@link Pings}: the shares of all those partitions were dropped, except {@code refused}.
      *
-     * @param member the receiver is a member, as far as the sender knows
-     * @param retired the sender is leaving and will never wake a share again
-     * @param refused partitions of which the sender knows a newer incarnation
+     * @param member whether the sender considers the receiver a member
+     * @param retired the sender is leaving and will never activate a share again
+     * @param refused partitions for which the sender has seen a newer incarnation
      */
     record Pongs(
             String node,
@@ -68,8 +68,8 @@ public sealed interface LimitDeskMessage extends ClusterMessage {
             implements LimitDeskMessage {}
 
     /**
-     * @param awake the share may have been used since the ping before
-     * @param awakeNanos for so long; 0 from nodes that do not report it
+     * @param awake the share may have been used since the previous ping
+     * @param awakeNanos for how long; 0 from nodes that do not report it
      */
     record Report(int partition, long incarnation, boolean awake, long awakeNanos, List<Held> held) {}
 

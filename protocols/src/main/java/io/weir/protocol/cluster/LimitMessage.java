@@ -5,7 +5,10 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** To the owner of a partition of limits ({@code docs/limits.md}). Times called {@code …Sent} only come back to their sender. */
+/**
+ * Messages to the owner of a limit partition ({@code docs/limits.md}). Timestamps named {@code …Sent} are only echoed
+ * to their sender.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = LimitMessage.Asks.class, name = "asks"),
@@ -14,28 +17,28 @@ import org.apache.pekko.actor.typed.ActorRef;
 })
 public sealed interface LimitMessage extends ClusterMessage {
     /**
-     * What one node has to say to the partition now. {@code terms} of an item is an index into the list.
+     * A node's batch of lease requests and returns. An item's {@code terms} is an index into the list.
      *
      * @param node the member's unique address
-     * @param desk where grants go
+     * @param desk receives the grants
      */
     record Asks(
             String node, ActorRef<LimitDeskMessage> desk, List<LimitTerms> terms, List<Ask> asks, List<Back> returns)
             implements LimitMessage {}
 
     /**
-     * @param waiting so many requests wait for it, the next one included; 0 from nodes that do not report it
-     * @param lease the one that the node holds, {@code left} of it at most; 0 for none
+     * @param waiting the number of waiting requests, including the next; 0 from nodes that do not report it
+     * @param lease the node's current lease, with at most {@code left} tokens; 0 for none
      */
     record Ask(int terms, byte[] key, long wanted, long waiting, long lease, long left, long askSent) {}
 
-    /** A lease is over, {@code tokens} of it unused. */
+    /** Ends a lease and returns its unused {@code tokens}. */
     record Back(int terms, byte[] key, long lease, long tokens) {}
 
-    /** Asks for the state of one bucket, for people. */
+    /** Requests the state of one bucket, for the admin API. */
     record Inspect(LimitTerms terms, byte[] key, ActorRef<Bucket> replyTo) implements LimitMessage {}
 
-    /** The partition should have an owner, and some node misses it. */
+    /** Starts the partition's owner when a node finds it missing. */
     record Rouse() implements LimitMessage {}
 
     /** @param owner the owner's unique address */

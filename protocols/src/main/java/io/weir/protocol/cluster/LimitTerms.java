@@ -1,7 +1,7 @@
 package io.weir.protocol.cluster;
 
 /**
- * The numbers of a limit, as they travel with its keys: an owner knows a limit by what it is asked for.
+ * A limit's parameters, sent with its keys; owners learn limits only from requests.
  *
  * @param whenOwnerLost {@code share}, {@code deny} or {@code admit}
  */

@@ -5,18 +5,18 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Between the nodes' caches; what is stored goes another way. */
+/** Control messages between caches. Cached responses use a separate connection. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = PeerMessage.Where.class, name = "where"),
     @JsonSubTypes.Type(value = PeerMessage.Changed.class, name = "changed")
 })
 public sealed interface PeerMessage extends ClusterMessage {
-    /** Where the node's cache can be asked; not answered while it cannot. */
+    /** Requests the node's peer cache port. There is no reply while it is unavailable. */
     record Where(ActorRef<There> replyTo) implements PeerMessage {}
 
     /**
-     * Requests with unsafe methods have done well: what is stored of these is outdated (RFC 9111 §4.4).
+     * Invalidates URLs after successful unsafe requests (RFC 9111 §4.4).
      *
      * @param urls host, path and query, without scheme
      */
@@ -27,8 +27,8 @@ public sealed interface PeerMessage extends ClusterMessage {
     }
 
     /**
-     * @param port at the member's address
-     * @param token what is to be shown there
+     * @param port on the member's host
+     * @param token the access token for that port
      */
     record There(int port, String token) implements ClusterMessage {
         /** Does not show the token. */

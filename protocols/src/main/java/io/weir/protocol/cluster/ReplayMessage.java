@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Between the nodes' desks for signed requests that may come once. */
+/** Messages for cluster-wide replay detection of signed requests. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ReplayMessage.Show.class, name = "show"),
@@ -12,21 +12,20 @@ import org.apache.pekko.actor.typed.ActorRef;
 })
 public sealed interface ReplayMessage extends ClusterMessage {
     /**
-     * A request was made; answered with {@link Voted}.
+     * Announces a request; the reply is {@link Voted}.
      *
-     * @param high with {@code low} what stands for it
-     * @param created when it was made, by a clock that may be {@code latest} ahead; Unix seconds
-     * @param until until when it is to be remembered; Unix seconds
-     * @param ballot a number of the asker's own
+     * @param high with {@code low}, its fingerprint
+     * @param created its creation time in Unix seconds, by a clock that may be {@code latest} ahead
+     * @param until the end of its retention, in Unix seconds
+     * @param ballot the sender's correlation id
      */
     record Show(
             long high, long low, long created, long latest, long until, long ballot, ActorRef<ReplayMessage> replyTo)
             implements ReplayMessage {}
 
-    /** @param vote the node has never seen it, has seen it, cannot know, or cannot remember more */
+    /** @param vote the request is new, already seen or undeterminable, or the node's table is full */
     record Voted(long ballot, Vote vote) implements ReplayMessage {}
 
-    /** What a node says. */
     enum Vote {
         FIRST,
         AGAIN,

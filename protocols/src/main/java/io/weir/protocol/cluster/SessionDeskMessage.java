@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** To the session desk that each node runs. */
+/** Messages to each node's session service. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = SessionDeskMessage.Recall.class, name = "recall"),
@@ -13,13 +13,13 @@ import org.apache.pekko.actor.typed.ActorRef;
     @JsonSubTypes.Type(value = SessionDeskMessage.ListOwned.class, name = "list")
 })
 public sealed interface SessionDeskMessage extends ClusterMessage {
-    /** A new owner asks what the node has cached of the partition. */
+    /** A new owner requests the node's cached assignments for the partition. */
     record Recall(int partition, ActorRef<SessionMessage> owner) implements SessionDeskMessage {}
 
     /**
-     * This assignment holds.
+     * Announces the current assignment.
      *
-     * @param owner to be told {@link SessionMessage.Remembered} with {@code number}
+     * @param owner receives {@link SessionMessage.Remembered} with {@code number}
      */
     record Remember(SessionMessage.Session session, long number, ActorRef<SessionMessage> owner)
             implements SessionDeskMessage {}

@@ -29,17 +29,17 @@ public sealed interface SessionMessage extends ClusterMessage {
             ActorRef<Assigned> replyTo)
             implements SessionMessage {}
 
-    /** The endpoint that holds. */
+    /** The winning endpoint. */
     record Assigned(String endpoint) implements ClusterMessage {}
 
-    /** Assignments a node has used lately. {@code desk} hears of those that hold no more. */
+    /** Assignments that a node has used recently. {@code desk} is notified of outdated ones. */
     record Refresh(List<Session> sessions, ActorRef<SessionDeskMessage> desk) implements SessionMessage {}
 
-    /** A part of what a node has cached of the partition; {@code last} ends it. */
+    /** A batch of a node's cached assignments; {@code last} marks the final one. */
     record Recalled(List<Session> sessions, boolean last, ActorRef<SessionDeskMessage> desk)
             implements SessionMessage {}
 
-    /** A node knows the assignment now that it was told under this number. */
+    /** Acknowledges the assignment sent with this number. */
     record Remembered(long number) implements SessionMessage {}
 
     record Session(String upstream, String key, String endpoint, long idleMillis) {}

@@ -1,6 +1,4 @@
-/**
- * What nodes say to each other: sealed records, sent as CBOR by Jackson. Open {@link ClusterMessage} first.
- */
+/** Messages between nodes: sealed records, serialized as CBOR by Jackson. Start with {@link ClusterMessage}. */
 @NullMarked
 package io.weir.protocol.cluster;
 

@@ -2,10 +2,10 @@ package io.weir.protocol.grpc;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a call ended (google.rpc.Code), in the order of the numbers on the wire. */
+/** gRPC status codes (google.rpc.Code), in numeric order. */
 public enum GrpcCode {
     OK(200),
-    /** Who called wanted no answer any more. */
+    /** The caller cancelled the call. */
     CANCELLED(499),
     UNKNOWN(500),
     INVALID_ARGUMENT(400),
@@ -32,23 +32,23 @@ public enum GrpcCode {
         this.httpStatus = httpStatus;
     }
 
-    /** As {@code grpc-status} has it. */
-    @SuppressWarnings("EnumOrdinal") // the constants stand in the order of google.rpc.Code
+    /** The {@code grpc-status} value. */
+    @SuppressWarnings("EnumOrdinal") // declared in the order of google.rpc.Code
     public int number() {
         return ordinal();
     }
 
-    /** What it is in HTTP, as google/rpc/code.proto has it. */
+    /** The HTTP mapping from google/rpc/code.proto. */
     public int httpStatus() {
         return httpStatus;
     }
 
-    /** Numbers that nobody has assigned are {@link #UNKNOWN} (gRPC's statuscodes document). */
+    /** Unassigned numbers map to {@link #UNKNOWN} (gRPC's statuscodes document). */
     public static GrpcCode of(int number) {
         return number >= 0 && number < ALL.length ? ALL[number] : UNKNOWN;
     }
 
-    /** Of a value of {@code grpc-status}; what is no number is {@link #UNKNOWN}. */
+    /** Parses a {@code grpc-status} value; {@link #UNKNOWN} if it is not a number. */
     public static GrpcCode of(byte[] buffer, int start, int end) {
         int length = end - start;
         if (length < 1 || length > 2) {
@@ -64,7 +64,7 @@ public enum GrpcCode {
         return of(number);
     }
 
-    /** By its name in capitals, or null. */
+    /** Looks up an upper-case name; null if unknown. */
     public static @Nullable GrpcCode named(String name) {
         for (GrpcCode code : ALL) {
             if (code.name().equals(name)) {
@@ -75,8 +75,8 @@ public enum GrpcCode {
     }
 
     /**
-     * Of an answer that has no {@code grpc-status}, so that something between made it (gRPC's http-grpc-status-mapping). For
-     * what this gateway answers itself, {@link #ofOwn} says it better.
+     * The code for an intermediary's response without {@code grpc-status} (gRPC's http-grpc-status-mapping). Use {@link
+     * #ofOwn} for the gateway's own responses.
      */
     public static GrpcCode ofHttp(int status) {
         return switch (status) {
@@ -89,7 +89,7 @@ public enum GrpcCode {
         };
     }
 
-    /** Of a problem that this gateway answers a call with; clients retry {@link #UNAVAILABLE}, and only that. */
+    /** The code for one of the gateway's own problems. Clients retry only {@link #UNAVAILABLE}. */
     public static GrpcCode ofOwn(int status) {
         return switch (status) {
             case 400, 414, 415, 417, 422, 431 -> INVALID_ARGUMENT;

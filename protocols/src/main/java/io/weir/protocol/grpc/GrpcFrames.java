@@ -3,14 +3,14 @@ package io.weir.protocol.grpc;
 import java.util.Arrays;
 
 /**
- * Takes messages out of a stream of frames: a byte of flags, the length in four, the message. Bytes come as they come; no
- * more than one message and what came with it is held. One stream; not thread-safe.
+ * Decodes gRPC frames (a flag byte, a four-byte length, the message) from arbitrary chunks. Buffers at most one message
+ * and the rest of its chunk. One per stream; not thread-safe.
  */
 public final class GrpcFrames {
     /** Flag of a frame: its message is compressed. */
     public static final int COMPRESSED = 1;
 
-    /** Flag of a gRPC-Web frame: it has no message but the trailers. */
+    /** Flag of a gRPC-Web frame that carries trailers. */
     public static final int TRAILERS = 0x80;
 
     /** Bytes before a message. */
@@ -30,15 +30,15 @@ public final class GrpcFrames {
         this.mostBytes = mostBytes;
     }
 
-    /** What {@link #next} found. */
+    /** The result of {@link #next}. */
     public enum Found {
-        /** A message is {@link #message}. */
+        /** A message is available from {@link #message}. */
         MESSAGE,
         /** More bytes are needed. */
         NOTHING,
-        /** A message is longer than it may be; nothing after it can be read. */
+        /** A message exceeds the limit; the stream cannot continue. */
         TOO_LARGE,
-        /** Flags that mean nothing; nothing after them can be read. */
+        /** The flags are invalid; the stream cannot continue. */
         MALFORMED
     }
 
@@ -59,7 +59,7 @@ public final class GrpcFrames {
         to[at + 4] = (byte) length;
     }
 
-    /** More bytes have come; they are copied. */
+    /** Copies more input. */
     public void add(byte[] bytes, int start, int length) {
         if (held.length - to < length) {
             byte[] room = held.length >= to - from + length ? held : new byte[roomFor(to - from + length)];
@@ -76,7 +76,7 @@ public final class GrpcFrames {
         return Math.max(bytes, Integer.highestOneBit(Math.max(bytes, 256) - 1) << 1);
     }
 
-    /** Looks for the next message; after {@link Found#TOO_LARGE} and {@link Found#MALFORMED} it stays there. */
+    /** Decodes the next message. {@link Found#TOO_LARGE} and {@link Found#MALFORMED} are final. */
     public Found next() {
         if (to - from < PREFIX) {
             return Found.NOTHING;
@@ -110,12 +110,12 @@ public final class GrpcFrames {
         return flags;
     }
 
-    /** What {@link #next} found; the caller's own. */
+    /** The message that {@link #next} found. The caller owns the array. */
     public byte[] message() {
         return message;
     }
 
-    /** Nothing of a frame is left over. */
+    /** Whether no partial frame is buffered. */
     public boolean isEmpty() {
         return from == to;
     }

@@ -2,7 +2,7 @@ package io.weir.protocol.grpc;
 
 import java.nio.charset.StandardCharsets;
 
-/** The two messages by which a server is asked how it is ({@code grpc.health.v1}). */
+/** The request and response of the gRPC health check ({@code grpc.health.v1}). */
 public final class GrpcHealth {
     public static final String PATH = "/grpc.health.v1.Health/Check";
 
@@ -19,7 +19,7 @@ public final class GrpcHealth {
         if (name.length == 0) {
             return GrpcFrames.frame(0, name);
         }
-        int lengthBytes = name.length < 128 ? 1 : 2; // names are no longer than two can say
+        int lengthBytes = name.length < 128 ? 1 : 2; // two bytes cover every allowed name
         byte[] message = new byte[1 + lengthBytes + name.length];
         message[0] = SERVICE;
         message[1] = (byte) (name.length & 0x7f | (lengthBytes == 2 ? 0x80 : 0));
@@ -30,7 +30,7 @@ public final class GrpcHealth {
         return GrpcFrames.frame(0, message);
     }
 
-    /** Whether a {@code HealthCheckResponse} says SERVING; what cannot be read does not. */
+    /** Whether a {@code HealthCheckResponse} is SERVING; false if it is malformed. */
     public static boolean isServing(byte[] message) {
         Cursor at = new Cursor(message);
         long status = 0;
@@ -45,7 +45,7 @@ public final class GrpcHealth {
         return status == SERVING;
     }
 
-    /** Reads the wire format of protocol buffers, as much as it takes to step over what is not known. */
+    /** A minimal Protobuf reader that can skip unknown fields. */
     private static final class Cursor {
         private static final int MAX_NUMBER_LENGTH = 10;
 

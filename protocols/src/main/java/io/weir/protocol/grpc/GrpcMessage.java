@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 public final class GrpcMessage {
     private GrpcMessage() {}
 
-    /** As a field's value. */
+    /** Encodes as a header value. */
     public static String encode(String text) {
         StringBuilder value = new StringBuilder(text.length() + 16);
         for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
@@ -23,12 +23,12 @@ public final class GrpcMessage {
         return value.toString();
     }
 
-    /** Lines that end a call, each with CR LF. */
+    /** The CRLF-terminated trailer lines that end a call. */
     public static String lines(GrpcCode code, String text) {
         return "grpc-status: " + code.number() + "\r\ngrpc-message: " + encode(text) + "\r\n";
     }
 
-    /** What cannot be decoded stays as it is: an error's text is better odd than lost. */
+    /** Keeps invalid escapes, so that the error text is not lost. */
     public static String decode(String value) {
         return value.indexOf('%') < 0 ? value : PercentEncoding.decodeLeniently(value, false);
     }

@@ -1,8 +1,8 @@
 package io.weir.protocol.grpc;
 
-/** The deadline of a call, as {@code grpc-timeout} says it: up to eight digits and a unit (gRPC's PROTOCOL-HTTP2). */
+/** The {@code grpc-timeout} header: up to eight digits and a unit (gRPC's PROTOCOL-HTTP2). */
 public final class GrpcTimeout {
-    /** What is no timeout. */
+    /** Not a valid timeout. */
     public static final long NONE = -1;
 
     private static final int MAX_DIGITS = 8;
@@ -13,7 +13,7 @@ public final class GrpcTimeout {
 
     private GrpcTimeout() {}
 
-    /** Nanoseconds, {@link Long#MAX_VALUE} for what is longer; {@link #NONE} when the range is no timeout. */
+    /** Returns nanoseconds, saturated at {@link Long#MAX_VALUE}; {@link #NONE} if malformed. */
     public static long parse(byte[] buffer, int start, int end) {
         int digits = end - start - 1;
         int unit = digits < 1 || digits > MAX_DIGITS ? -1 : unit(buffer[end - 1]);
@@ -40,7 +40,7 @@ public final class GrpcTimeout {
     }
 
     /**
-     * As exact as eight digits are, never longer than {@code nanos}.
+     * Uses the finest unit that fits eight digits, rounding down.
      *
      * @param nanos 0 or more
      */

@@ -4,10 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * What an answer in gRPC-Web looks like (gRPC's PROTOCOL-WEB).
+ * The format of a gRPC-Web response (PROTOCOL-WEB).
  *
- * @param contentType of the answer
- * @param text in Base64, each part a whole piece of it
+ * @param contentType of the response
+ * @param text whether each part is a complete Base64 chunk
  */
 public record GrpcWebForm(String contentType, boolean text) {
     /** A part of the body. */

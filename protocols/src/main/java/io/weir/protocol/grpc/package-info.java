@@ -1,6 +1,6 @@
 /**
- * What gRPC says over HTTP, as values: codes, deadlines, texts of errors, messages in their frames. No IO; sees only the JDK
- * and HTTP's words. Open {@link GrpcCode} first.
+ * gRPC wire values: codes, timeouts, error messages and frames. No I/O; depends only on the JDK and the HTTP values.
+ * Start with {@link GrpcCode}.
  */
 @NullMarked
 package io.weir.protocol.grpc;

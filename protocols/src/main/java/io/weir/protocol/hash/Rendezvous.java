@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The hashes of rendezvous hashing (Thaler and Ravishankar, 1998): each key ranks all candidates by a hash of both, so when one
- * goes only its own keys move.
+ * Rendezvous hashing (Thaler and Ravishankar, 1998). Each key ranks all candidates by a hash of both, so removing a
+ * candidate moves only its own keys.
  */
 public final class Rendezvous {
     private Rendezvous() {}
 
     /**
-     * The members in order of their numbers, the highest first; of equal numbers, by name.
+     * Sorts members by descending score, then by name.
      *
-     * @param number of a member, to be compared unsigned
+     * @param number a member's score, compared unsigned
      */
     public static List<String> ranking(Collection<String> members, ToLongFunction<String> number) {
         List<Ranked> ranked = new ArrayList<>(members.size());
@@ -31,8 +31,8 @@ public final class Rendezvous {
     private record Ranked(String member, long number) {}
 
     /**
-     * Which members keep what is cached under a key: its owner first, then those that take its place in turn. Nodes of all releases
-     * agree about it, so the numbers are not those of {@link #rank}.
+     * Ranks members for a cache key: the owner, then its fallbacks. Must agree across all releases, so it does not use
+     * {@link #rank}.
      */
     public static List<String> cacheRanking(String key, List<String> members) {
         long ofKey = fnv(key);
@@ -44,7 +44,7 @@ public final class Rendezvous {
         return fnv(bytes, 0, bytes.length);
     }
 
-    /** How high a key ranks a candidate, to be compared unsigned. */
+    /** A candidate's score for a key, compared unsigned. */
     public static long rank(long name, long key) {
         return mix(name ^ mix(key));
     }
@@ -67,7 +67,7 @@ public final class Rendezvous {
         return hash(bytes, 0, bytes.length);
     }
 
-    /** The finisher of SplitMix64: every bit of the input moves about half of the bits. */
+    /** The SplitMix64 finalizer: each input bit flips about half the output bits. */
     public static long mix(long value) {
         return finish(value + 0x9e3779b97f4a7c15L);
     }

@@ -19,7 +19,7 @@ public final class Sha256 {
 
     private Sha256() {}
 
-    /** A new one, for input that comes in parts. */
+    /** A new digest for incremental input. */
     public static MessageDigest digest() {
         try {
             return MessageDigest.getInstance("SHA-256");
@@ -32,7 +32,7 @@ public final class Sha256 {
         return digest().digest(bytes);
     }
 
-    /** Of the text in UTF-8. */
+    /** Hashes the text as UTF-8. */
     public static byte[] of(String text) {
         return of(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -42,19 +42,19 @@ public final class Sha256 {
         return HexFormat.of().formatHex(of(bytes));
     }
 
-    /** Of the text in UTF-8, in lower-case hex. */
+    /** Hashes the text as UTF-8 and returns lower-case hex. */
     public static String hex(String text) {
         return HexFormat.of().formatHex(of(text));
     }
 
-    /** Of what remains in the buffer, in lower-case hex. */
+    /** Hashes the remaining bytes and returns lower-case hex. */
     public static String hex(ByteBuffer bytes) {
         MessageDigest digest = digest();
         digest.update(bytes);
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Of {@code buffer[start, end)}, without allocating: the thread's next call overwrites the returned array. */
+    /** Hashes {@code buffer[start, end)} without allocating. The thread's next call overwrites the result. */
     public static byte[] scratch(byte[] buffer, int start, int end) {
         Sha256 own = OF_THREAD.get();
         own.digest.update(buffer, start, end - start);

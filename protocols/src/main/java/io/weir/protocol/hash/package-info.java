@@ -1,4 +1,4 @@
-/** Hash functions that several modules use. Sees only the JDK. */
+/** Shared hash functions. Depends only on the JDK. */
 @NullMarked
 package io.weir.protocol.hash;
 

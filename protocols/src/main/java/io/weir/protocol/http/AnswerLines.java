@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The fields of an answer's head for somebody who makes another answer of it: lines that can be looked at, taken out and added.
- * One thread.
- */
+/** Editable header lines for deriving one response from another. Not thread-safe. */
 public final class AnswerLines {
     private final List<Line> lines;
 
@@ -20,7 +17,7 @@ public final class AnswerLines {
         this.lines = lines;
     }
 
-    /** All fields of the head, in order; what is meant for the connection only is dropped by whoever writes to it. */
+    /** All headers in order. Hop-by-hop headers are dropped later, by the connection's writer. */
     public static AnswerLines of(ParsedResponse head) {
         FieldTable fields = head.fields();
         byte[] buffer = head.buffer();
@@ -37,7 +34,7 @@ public final class AnswerLines {
         return new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
     }
 
-    /** First value of the field, or null. {@code name} in lower case, as everywhere here. */
+    /** The header's first value, or null. Lookups in this class take lower-case names. */
     public @Nullable String value(String name) {
         for (Line line : lines) {
             if (line.name().equals(name)) {
@@ -47,7 +44,7 @@ public final class AnswerLines {
         return null;
     }
 
-    /** All values of the field with commas between them, or null if there is none. */
+    /** The header's comma-joined values, or null. */
     public @Nullable String joined(String name) {
         StringBuilder all = new StringBuilder();
         int count = 0;
@@ -63,27 +60,27 @@ public final class AnswerLines {
         return line.text().substring(line.text().indexOf(':') + 1).strip();
     }
 
-    /** Without the fields. */
+    /** Removes the headers. */
     public AnswerLines drop(String... names) {
         List<String> dropped = List.of(names);
         lines.removeIf(line -> dropped.contains(line.name()));
         return this;
     }
 
-    /** With one more line. {@code name} as it is to be written; the value without line ends. */
+    /** Appends a header. {@code name} keeps its case; the value must not contain line breaks. */
     public AnswerLines add(String name, String value) {
         lines.add(new Line(name.toLowerCase(Locale.ROOT), name + ": " + value));
         return this;
     }
 
-    /** With this line in place of all of that name. */
+    /** Replaces all headers with this name. */
     public AnswerLines set(String name, String value) {
         return drop(name.toLowerCase(Locale.ROOT)).add(name, value);
     }
 
     /**
-     * Without what was said of the body's bytes, which will be others: length, framing, digests, and that there are ranges of
-     * them; its entity tag becomes a weak one (RFC 9110 §8.8.1).
+     * Prepares for a different body: removes length, framing, digest and range headers, and weakens the entity tag (RFC
+     * 9110 §8.8.1).
      */
     public AnswerLines otherBody() {
         return drop("content-length", "transfer-encoding", "accept-ranges", "content-md5", "digest")
@@ -91,13 +88,13 @@ public final class AnswerLines {
                 .weakTag();
     }
 
-    /** With a weak entity tag in place of a strong one. */
+    /** Weakens a strong entity tag. */
     public AnswerLines weakTag() {
         String tag = value("etag");
         return tag == null || !tag.startsWith("\"") ? this : set("ETag", "W/" + tag);
     }
 
-    /** Whether the answer depends on the request's {@code field}, as {@code Vary} says. */
+    /** Whether {@code Vary} covers the request header. */
     public boolean varies(String field) {
         String vary = joined("vary");
         if (vary == null) {
@@ -111,7 +108,7 @@ public final class AnswerLines {
         return false;
     }
 
-    /** Says that the answer depends on the request's {@code field}. */
+    /** Adds the request header to {@code Vary}. */
     public AnswerLines vary(String field) {
         return varies(field) ? this : add("Vary", field);
     }

@@ -1,19 +1,19 @@
 package io.weir.protocol.http;
 
-/** Where a match leaves what it found besides the route. The caller's scratch space. */
+/** Caller-owned scratch space for the path parameters and allowed methods of a match. */
 public interface Captures {
     void clear();
 
     /** How many path parameters there are so far. */
     int parameters();
 
-    /** Forgets the parameters after the first {@code count}: that way led nowhere. */
+    /** Drops the parameters after the first {@code count} when backtracking. */
     void truncate(int count);
 
     /** The next path parameter is {@code [start, end)} of the head's buffer. */
     void addParameter(int start, int end);
 
-    /** The route's path ends with {@code /**}, which stands for what begins at {@code start}, or at its end. */
+    /** Records where the match of a trailing {@code /**} starts, which may be the end of the path. */
     void rest(int start);
 
     /** Notes that the path exists for the methods in {@code methodBits} (bit = ordinal of {@code Method}). */

@@ -1,14 +1,14 @@
 package io.weir.protocol.http;
 
-/** Spells numbers as ASCII bytes, without making objects. */
+/** Writes numbers as ASCII without allocating. */
 public final class Digits {
-    /** The most bytes of a number. */
+    /** The maximum length in bytes. */
     public static final int MAX = 20;
 
     private Digits() {}
 
     /**
-     * Writes {@code value} to {@code to} from {@code at} on; answers where it ends.
+     * Writes {@code value} at offset {@code at} and returns the end offset.
      *
      * @param value 0 or more
      */

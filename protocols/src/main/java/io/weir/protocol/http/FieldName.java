@@ -3,7 +3,7 @@ package io.weir.protocol.http;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** A header field name, kept as lower-case bytes so that the request path compares without allocating. Immutable. */
+/** A header name, stored as lower-case bytes for allocation-free comparison. Immutable. */
 public final class FieldName {
     private final String text;
     private final byte[] lower;
@@ -15,17 +15,17 @@ public final class FieldName {
         this.lower = text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Any case; the name is kept in lower case (field names are case-insensitive, RFC 9110 §5.1). */
+    /** Accepts any case, since header names are case-insensitive (RFC 9110 §5.1). */
     public static FieldName of(String name) {
         return new FieldName(name.toLowerCase(Locale.ROOT), false);
     }
 
-    /** Matches with {@code _} in place of any {@code -}, too: what reads fields as variables (CGI) takes them for the same. */
+    /** Also matches {@code _} for {@code -}, which CGI-style backends treat as equal. */
     public static FieldName loose(String name) {
         return new FieldName(name.toLowerCase(Locale.ROOT), true);
     }
 
-    /** Whether {@code buffer[start, end)} spells this name in any case. */
+    /** Whether {@code buffer[start, end)} equals this name, ignoring case. */
     public boolean matches(byte[] buffer, int start, int end) {
         return Octets.same(buffer, start, end, lower) || loose && matchesLoosely(buffer, start, end);
     }

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of one head as ranges of its buffer, with what they say about framing and the connection. Strict: RFC 9112
- * §5 and §6 without any of the leniency that smuggling lives on. Reused; one thread.
+ * The headers of one message as buffer ranges, with their parsed framing and connection options. Follows RFC 9112 §5
+ * and §6 strictly, to prevent request smuggling. Reused; not thread-safe.
  */
 public final class FieldTable {
     private static final int STRIDE = 5;
@@ -45,12 +45,12 @@ public final class FieldTable {
         end = 0;
     }
 
-    /** The buffer has grown: the ranges stay. */
+    /** Switches to a grown buffer; the ranges stay valid. */
     void moved(byte[] newBuffer) {
         buffer = newBuffer;
     }
 
-    /** Takes the line {@code [start, end)} (without its end). Null when it is good. */
+    /** Parses the line {@code [start, end)}, without its CRLF. Returns null if it is valid. */
     @Nullable
     HeadFault add(int start, int end) {
         byte[] bytes = buffer;
@@ -189,17 +189,17 @@ public final class FieldTable {
         return count;
     }
 
-    /** The head's last field line ended before this. */
+    /** Sets the end of the header section. */
     void endAt(int position) {
         end = position;
     }
 
-    /** Behind the line end of the last field: the lines of all fields lie one after the other up to here. */
+    /** The offset after the last header's CRLF. All header lines are contiguous up to here. */
     public int end() {
         return end;
     }
 
-    /** Where the field's line begins; for {@link #count} the same as {@link #end}. */
+    /** The start of the header's line; {@link #end} for index {@link #count}. */
     public int lineStart(int field) {
         return field < count ? nameStart(field) : end;
     }
@@ -225,22 +225,22 @@ public final class FieldTable {
         return ranges[field * STRIDE + 4];
     }
 
-    /** The {@code Expect} field, or -1. */
+    /** The index of the {@code Expect} header, or -1. */
     public int expectation() {
         return expect;
     }
 
-    /** The last {@code Upgrade} field, or -1. */
+    /** The index of the last {@code Upgrade} header, or -1. */
     public int upgrade() {
         return upgrade;
     }
 
-    /** {@code Connection: upgrade}: without it {@code Upgrade} says nothing (RFC 9110 §7.8). */
+    /** {@code Connection: upgrade}, without which {@code Upgrade} is ignored (RFC 9110 §7.8). */
     public boolean asksUpgrade() {
         return asksUpgrade;
     }
 
-    /** Whether the field's value is {@code lower} in any case. */
+    /** Whether the header's value equals {@code lower}, ignoring case. */
     public boolean valueIs(int field, byte[] lower) {
         return Octets.same(buffer, valueStart(field), valueEnd(field), lower);
     }
@@ -264,7 +264,7 @@ public final class FieldTable {
         return keepAlive;
     }
 
-    /** Whether a {@code Connection} field names this field as meant for the next hop only. */
+    /** Whether {@code Connection} marks this header as hop-by-hop. */
     public boolean isNamedByConnection(int field) {
         if (!namesMore || known(field) != KnownField.OTHER) {
             return false;

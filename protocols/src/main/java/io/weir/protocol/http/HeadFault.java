@@ -1,6 +1,6 @@
 package io.weir.protocol.http;
 
-/** What can be wrong with a message head. The connection it came on cannot be trusted any further. */
+/** Errors in a message head. The connection cannot be reused afterwards. */
 public enum HeadFault {
     BARE_LINE_FEED(400, "A line does not end with CR LF"),
     BAD_REQUEST_LINE(400, "The request line is not METHOD SP TARGET SP VERSION"),

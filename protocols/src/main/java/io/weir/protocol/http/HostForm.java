@@ -1,14 +1,14 @@
 package io.weir.protocol.http;
 
-/** Reads an authority without user: a name, an IPv4 address or an IPv6 address in brackets, and perhaps a port. */
+/** Parses an authority without user info: a name, IPv4 or bracketed IPv6 address, and an optional port. */
 final class HostForm {
     static final int BAD = -1;
 
     private HostForm() {}
 
     /**
-     * Puts {@code buffer[start, end)} into lower case and answers where its host ends, or {@link #BAD}. A dot behind a name is
-     * not part of it (RFC 3986 §3.2.2): {@code a.example.} is where {@code a.example} is, for backends and certificates too.
+     * Lower-cases {@code buffer[start, end)} and returns the end of the host, or {@link #BAD}. Excludes a trailing dot
+     * (RFC 3986 §3.2.2), so {@code a.example.} equals {@code a.example}, also for backends and certificates.
      */
     static int normalise(byte[] buffer, int start, int end) {
         if (start == end) {

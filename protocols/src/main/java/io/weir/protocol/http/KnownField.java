@@ -1,6 +1,6 @@
 package io.weir.protocol.http;
 
-/** The fields that mean something to a gateway itself, as small numbers: found once, when a field is parsed. */
+/** Small integer ids for the headers that the gateway interprets, assigned during parsing. */
 public final class KnownField {
     public static final int OTHER = 0;
     public static final int HOST = 1;
@@ -19,13 +19,13 @@ public final class KnownField {
     public static final int X_REQUEST_ID = 14;
     public static final int PROXY_AUTHORIZATION = 15;
     public static final int DATE = 16;
-    /** RFC 9440: only a gateway may say it. */
+    /** RFC 9440: only a gateway may set it. */
     public static final int CLIENT_CERT = 17;
 
     public static final int CLIENT_CERT_CHAIN = 18;
     /** Any other {@code X-Forwarded-…}. */
     public static final int X_FORWARDED_MORE = 19;
-    /** What only a gateway may say, spelled with {@code _}: many servers take it for the same. Believed by nobody. */
+    /** A gateway-only header spelled with {@code _}, which many servers treat as the original. Never trusted. */
     public static final int LOOKALIKE = 20;
 
     private static final String[] NAMES = {
@@ -49,7 +49,7 @@ public final class KnownField {
         "client-cert-chain",
     };
     private static final byte[] X_FORWARDED = Octets.ascii("x-forwarded-");
-    /** Those of a gateway that have something in place of which {@code _} can stand. */
+    /** Gateway-only headers that can have such lookalikes. */
     private static final byte[][] GATEWAYS = {
         Octets.ascii("client-cert"), Octets.ascii("client-cert-chain"), Octets.ascii("x-request-id")
     };
@@ -77,7 +77,7 @@ public final class KnownField {
 
     private KnownField() {}
 
-    /** The number of the field called {@code buffer[start, end)}. */
+    /** The id of the header named {@code buffer[start, end)}. */
     static int of(byte[] buffer, int start, int end) {
         int length = end - start;
         if (length <= MAX_LENGTH) {
@@ -115,7 +115,7 @@ public final class KnownField {
         return true;
     }
 
-    /** Meant for the next hop only (RFC 9110 §7.6.1), or framing that is written anew; never passed on as it is. */
+    /** Hop-by-hop (RFC 9110 §7.6.1) and framing headers, which are never forwarded unchanged. */
     public static boolean isHopByHop(int number) {
         return number >= TRANSFER_ENCODING && number <= UPGRADE;
     }

@@ -2,7 +2,7 @@ package io.weir.protocol.http;
 
 import java.nio.charset.StandardCharsets;
 
-/** Which bytes may stand where (RFC 9110 §5.6.2, RFC 3986 §3.3): one table look-up each. */
+/** Table-based character classes (RFC 9110 §5.6.2, RFC 3986 §3.3). */
 public final class Octets {
     private static final byte TOKEN = 1;
     private static final byte VALUE = 2;
@@ -67,7 +67,7 @@ public final class Octets {
         return HEX[b & 0xff];
     }
 
-    /** Whether {@code buffer[start, end)} is {@code lower} in any case. */
+    /** Whether {@code buffer[start, end)} equals {@code lower}, ignoring case. */
     public static boolean same(byte[] buffer, int start, int end, byte[] lower) {
         if (end - start != lower.length) {
             return false;

@@ -2,7 +2,7 @@ package io.weir.protocol.http;
 
 import java.nio.charset.StandardCharsets;
 
-/** A request head that was read from bytes: the usual {@link RequestHead}. Reused from request to request; one thread. */
+/** The standard {@link RequestHead}, parsed from bytes. Reused across requests; not thread-safe. */
 public final class ParsedRequest implements RequestHead {
     private static final byte[] NO_ADDRESS = new byte[4];
 
@@ -47,7 +47,7 @@ public final class ParsedRequest implements RequestHead {
         sentLength = 0;
     }
 
-    /** The path is going to be rewritten: remembers {@code buffer[start, end)} as it was sent. */
+    /** Saves the original path in {@code buffer[start, end)} before it is normalised. */
     void keepSentPath(int start, int end) {
         sentLength = end - start;
         if (sentPath.length < sentLength) {
@@ -56,7 +56,7 @@ public final class ParsedRequest implements RequestHead {
         System.arraycopy(buffer, start, sentPath, 0, sentLength);
     }
 
-    /** Who sent it, and where it came in. {@code address} is kept, not copied. */
+    /** Sets the client address and listener. {@code address} is not copied. */
     public void from(byte[] address, String listenerName) {
         clientAddress = address;
         listener = listenerName;
@@ -76,7 +76,7 @@ public final class ParsedRequest implements RequestHead {
         return http10;
     }
 
-    /** Start of host and port as the client named them, the host in lower case; empty for an HTTP/1.0 request without. */
+    /** The start of host and port as sent, in lower case. The range is empty for HTTP/1.0 without a host. */
     public int authorityStart() {
         return authorityStart;
     }

@@ -3,8 +3,8 @@ package io.weir.protocol.http;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of a backend's answer, read from bytes (RFC 9112 §4). As strict as with requests: what a client would read
- * otherwise than the gateway is refused. Reused; one thread.
+ * A parsed upstream response head (RFC 9112 §4). As strict as the request parser: anything that a client could
+ * interpret differently is rejected. Reused; not thread-safe.
  */
 public final class ParsedResponse {
     /** {@link #parse} needs more bytes. */
@@ -24,7 +24,7 @@ public final class ParsedResponse {
     private boolean http10;
     private @Nullable HeadFault fault;
 
-    /** Reads {@code bytes[0, limit)} from its start; answers where the head ends, {@link #MORE} or {@link #BAD}. */
+    /** Parses {@code bytes[0, limit)} from the start. Returns the end of the head, {@link #MORE} or {@link #BAD}. */
     public int parse(byte[] bytes, int limit) {
         buffer = bytes;
         fields.clear(bytes);
@@ -37,7 +37,7 @@ public final class ParsedResponse {
                 int end = i - 1;
                 if (end == line && line > 0) {
                     fields.endAt(line);
-                    // HTTP/1.0 has no transfer codings: its framing is then in doubt (RFC 9112 §6.1).
+                    // HTTP/1.0 has no transfer codings, so the framing is ambiguous (RFC 9112 §6.1).
                     return http10 && fields.chunked() ? bad(HeadFault.BAD_CODING) : i + 1;
                 }
                 fault = line == 0 ? statusLine(end) : fields.add(line, end);
@@ -85,7 +85,7 @@ public final class ParsedResponse {
         return !known || status < 100 || status > 599 ? HeadFault.BAD_STATUS_LINE : null;
     }
 
-    /** What was wrong, after {@link #BAD}. */
+    /** The error after {@link #BAD}. */
     public @Nullable HeadFault fault() {
         return fault;
     }
@@ -112,7 +112,7 @@ public final class ParsedResponse {
         return reasonEnd;
     }
 
-    /** Whether the backend keeps the connection, as far as this answer says. */
+    /** Whether this response allows connection reuse. */
     public boolean keepsConnection() {
         return http10 ? fields.keepAlive() && !fields.close() : !fields.close();
     }

@@ -1,9 +1,9 @@
 package io.weir.protocol.http;
 
 /**
- * The one form of a path that is routed and forwarded (RFC 3986 §6.2.2): unreserved characters not encoded, hex digits in
- * capitals, dot segments resolved, no empty segments. Encoded slashes and all else that is reserved stay as they are, so
- * that no decision is made on another path than the backend's. What only some backends take for a way up is refused.
+ * Normalises a path for routing and forwarding (RFC 3986 §6.2.2): decodes unreserved characters, upper-cases hex
+ * digits, and removes dot and empty segments. Encoded slashes and other reserved characters are kept, so that gateway
+ * and backend see the same path. Rejects segments that only some backends treat as {@code ..}.
  */
 final class PathForm {
     static final int BAD = -1;
@@ -11,8 +11,8 @@ final class PathForm {
     private PathForm() {}
 
     /**
-     * Rewrites {@code buffer[start, end)}, which begins with a slash, in place (the form is never longer). Answers the new
-     * end, or {@link #BAD}: a character that may not stand there, a broken escape or one of NUL, a way above the root.
+     * Normalises the absolute path in {@code buffer[start, end)} in place; it never grows. Returns the new end, or
+     * {@link #BAD} for an invalid character or escape, an encoded NUL, or a path above the root.
      */
     static int normalise(byte[] buffer, int start, int end) {
         if (isPlain(buffer, start, end)) {
@@ -22,7 +22,7 @@ final class PathForm {
         return decoded == BAD ? BAD : resolve(buffer, start, decoded);
     }
 
-    /** Nearly every path is in its form already. */
+    /** The fast path: nearly every path is already normalised. */
     static boolean isPlain(byte[] buffer, int start, int end) {
         byte before = 0;
         for (int i = start; i < end; i++) {
@@ -109,8 +109,8 @@ final class PathForm {
     }
 
     /**
-     * Whether two dots stand between encoded slashes or before parameters ({@code ..;x}, {@code ..%3Bx}, {@code ..%2F}):
-     * servers that decode, or drop parameters, before they resolve would leave the path that was routed.
+     * Detects {@code ..} next to encoded slashes or before parameters ({@code ..;x}, {@code ..%3Bx}, {@code ..%2F}).
+     * Servers that decode or strip parameters before resolving would escape the routed path.
      */
     private static boolean hidesParent(byte[] buffer, int start, int end) {
         int part = start;
@@ -132,7 +132,7 @@ final class PathForm {
         return buffer[at] == ';' || at + 2 < end && buffer[at] == '%' && buffer[at + 1] == '3' && buffer[at + 2] == 'B';
     }
 
-    /** Of either kind; hex digits are capitals already. */
+    /** A slash or backslash. Hex digits are already upper case. */
     private static boolean isEncodedSlash(byte[] buffer, int at, int end) {
         return buffer[at] == '%'
                 && at + 2 < end

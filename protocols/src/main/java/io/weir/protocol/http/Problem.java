@@ -3,13 +3,13 @@ package io.weir.protocol.http;
 import java.util.List;
 
 /**
- * An error answer (RFC 9457). {@code type} is a stable URI reference, documented in {@code docs/errors.md}.
+ * An error response (RFC 9457). Types are stable and listed in {@code docs/errors.md}.
  *
- * @param status HTTP status, 400 to 599
- * @param type stable name, e.g. {@code no-route}; the answer spells it {@code urn:weir:problem:no-route}
- * @param title one short sentence, the same for every occurrence
- * @param detail what happened this time, without inner detail; may be empty
- * @param errors what is wrong, place by place; usually empty
+ * @param status 400 to 599
+ * @param type e.g. {@code no-route}, sent as {@code urn:weir:problem:no-route}
+ * @param title a short sentence, the same for every occurrence
+ * @param detail describes this occurrence without internal details; may be empty
+ * @param errors individual errors by location; usually empty
  */
 public record Problem(int status, String type, String title, String detail, List<Fault> errors) {
     public Problem {
@@ -33,18 +33,18 @@ public record Problem(int status, String type, String title, String detail, List
     }
 
     /**
-     * One thing that is wrong with a request.
+     * One error in a request.
      *
-     * @param in what {@code place} is
-     * @param place where it is: a JSON Pointer (RFC 6901) into the body, or {@code query:NAME} and the like
-     * @param detail what is expected there; never a value of the request
+     * @param in the kind of {@code place}
+     * @param place a JSON Pointer (RFC 6901) into the body, or e.g. {@code query:NAME}
+     * @param detail the expectation; never a value from the request
      */
     public record Fault(In in, String place, String detail) {
-        /** What a place is; in lower case the name of its member in the answer. */
+        /** The kind of location. Its lower-case name is the member name in the response. */
         public enum In {
             POINTER,
             PARAMETER,
-            /** Its place is the text by which clients of GraphQL tell errors apart. */
+            /** The place is the message that GraphQL clients match on. */
             MESSAGE
         }
 

@@ -3,9 +3,9 @@ package io.weir.protocol.http;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one read-only view of a request head that every decision works on: ranges into one byte array. The path and the
- * host are already normalised, so what is routed is what is forwarded. Valid on the connection's event loop until the
- * exchange is done; nothing may keep a reference to {@link #buffer()} beyond that.
+ * A read-only view of a request head as ranges of one byte array. Path and host are already normalised, so routing and
+ * forwarding use the same values. Valid on the connection's event loop until the exchange ends; {@link #buffer()} must
+ * not be retained beyond that.
  */
 public interface RequestHead {
     Method method();
@@ -16,12 +16,12 @@ public interface RequestHead {
     /** The array that every range below points into. */
     byte[] buffer();
 
-    /** Start of the host: lower case, without port or a last dot, IPv6 in brackets. */
+    /** Start of the host: lower case, without port or trailing dot, IPv6 in brackets. */
     int hostStart();
 
     int hostEnd();
 
-    /** End of host and port as the client named them; they begin at {@link #hostStart}. */
+    /** End of host and port as sent; they begin at {@link #hostStart}. */
     int authorityEnd();
 
     /** Start of the normalised absolute path (begins with {@code /}); the query is not part of it. */
@@ -34,12 +34,12 @@ public interface RequestHead {
 
     int queryEnd();
 
-    /** Whether there is a question mark, be it with nothing behind it. */
+    /** Whether the target has a question mark, even with an empty query. */
     default boolean hasQuery() {
         return queryEnd() > queryStart() || queryStart() > pathEnd() && buffer()[queryStart() - 1] == '?';
     }
 
-    /** The path as it was sent, before it was normalised: what signatures are over. Allocates. */
+    /** The path before normalisation, which signatures cover. Allocates. */
     default String sentPath() {
         return text(pathStart(), pathEnd());
     }
@@ -50,7 +50,7 @@ public interface RequestHead {
 
     int nameEnd(int field);
 
-    /** Start of the field's value, without surrounding white space. */
+    /** Start of the header's value, without surrounding whitespace. */
     int valueStart(int field);
 
     int valueEnd(int field);
@@ -61,7 +61,7 @@ public interface RequestHead {
     /** Name of the listener that the connection came in on. */
     String listener();
 
-    /** Index of the first field called {@code name} at or after {@code from}, or -1. */
+    /** Index of the first header called {@code name} at or after {@code from}, or -1. */
     default int indexOf(FieldName name, int from) {
         byte[] buffer = buffer();
         for (int i = from, n = fieldCount(); i < n; i++) {
@@ -72,13 +72,13 @@ public interface RequestHead {
         return -1;
     }
 
-    /** First value of {@code name} as text (ISO-8859-1), or null. Allocates: not for the usual path. */
+    /** The first value of {@code name} (ISO-8859-1), or null. Allocates; avoid on the hot path. */
     default @Nullable String field(FieldName name) {
         int i = indexOf(name, 0);
         return i < 0 ? null : text(valueStart(i), valueEnd(i));
     }
 
-    /** All values of {@code name} as text (ISO-8859-1), or null if there is none. Allocates: not for the usual path. */
+    /** All values of {@code name} (ISO-8859-1), or null. Allocates; avoid on the hot path. */
     default @Nullable String joined(FieldName name, String between) {
         int first = indexOf(name, 0);
         int next = first < 0 ? -1 : indexOf(name, first + 1);

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads request heads line by line as their bytes arrive (RFC 9112 §2 to §6), strictly. Each byte is looked at once or
- * twice, however it is cut. Reused; one thread.
+ * A strict, incremental request head parser (RFC 9112 §2 to §6). Scans each byte at most twice, however the input is
+ * split. Reused; not thread-safe.
  *
- * <p>The caller puts bytes into {@link #buffer()} from {@link #limit()} on, tells how many, and calls {@link #parse}.
+ * <p>The caller writes into {@link #buffer()} at {@link #limit()}, reports the count and calls {@link #parse}.
  */
 public final class RequestParser {
     private static final byte[] HTTP = Octets.ascii("http://");
@@ -35,7 +35,7 @@ public final class RequestParser {
         clear();
     }
 
-    /** Ready for another head. */
+    /** Resets for the next head. */
     public void clear() {
         limit = 0;
         scan = 0;
@@ -49,7 +49,7 @@ public final class RequestParser {
         return head.buffer;
     }
 
-    /** Where the next bytes go. */
+    /** The write position. */
     public int limit() {
         return limit;
     }
@@ -67,12 +67,12 @@ public final class RequestParser {
         limit += more;
     }
 
-    /** Whether not a single byte of the head has been seen. */
+    /** Whether no byte has been received yet. */
     public boolean isUntouched() {
         return limit == 0;
     }
 
-    /** Where the head ends in the buffer; what lies behind belongs to the body or the next request. */
+    /** The end of the head. Later bytes belong to the body or the next request. */
     public int end() {
         return scan;
     }
@@ -85,7 +85,7 @@ public final class RequestParser {
         return known;
     }
 
-    /** Reads a head that is there as a whole, however large; false: it is none. */
+    /** Parses a complete head without size limits. Returns false if it is invalid. */
     public boolean parseWhole(byte[] lines) {
         reserve(lines.length);
         System.arraycopy(lines, 0, head.buffer, limit, lines.length);
@@ -94,10 +94,10 @@ public final class RequestParser {
     }
 
     /**
-     * Goes on with what was added.
+     * Parses the added bytes.
      *
-     * @param headLimit the most bytes of a head
-     * @param fieldLimit the most fields
+     * @param headLimit the maximum head size in bytes
+     * @param fieldLimit the maximum number of headers
      */
     public Progress parse(int headLimit, int fieldLimit) {
         byte[] bytes = head.buffer;
@@ -119,7 +119,7 @@ public final class RequestParser {
         return Progress.BAD;
     }
 
-    /** Whether that was the end: of the head, or of reading it. */
+    /** Returns whether parsing has finished, successfully or not. */
     private boolean takeLine(int lineFeed, int fieldLimit) {
         int start = line;
         line = lineFeed + 1;
@@ -129,7 +129,7 @@ public final class RequestParser {
         }
         int end = lineFeed - 1;
         if (!requestLineRead) {
-            // Empty lines before a request are forgiven (RFC 9112 §2.2).
+            // Empty lines before a request are ignored (RFC 9112 §2.2).
             requestLineRead = end > start;
             fault = end > start ? requestLine(start, end) : null;
         } else if (end == start) {
@@ -256,7 +256,7 @@ public final class RequestParser {
         if (hostEnd == HostForm.BAD) {
             return HeadFault.BAD_HOST;
         }
-        // The authority of an absolute target counts more than the field (RFC 9112 §3.2.2).
+        // The authority of an absolute target overrides the Host header (RFC 9112 §3.2.2).
         if (head.authorityEnd == 0) {
             head.authorityStart = start;
             head.authorityEnd = end;

@@ -1,13 +1,13 @@
 package io.weir.protocol.http;
 
-/** What may stand behind a chunked body (RFC 9110 §6.5.1): well-formed fields that neither frame, route nor authenticate. */
+/** Validates trailers (RFC 9110 §6.5.1): they must be well-formed and not affect framing, routing or authentication. */
 public final class TrailerLine {
     private static final byte[] AUTHORIZATION = Octets.ascii("authorization");
     private static final byte[] COOKIE = Octets.ascii("cookie");
 
     private TrailerLine() {}
 
-    /** Whether {@code buffer[start, end)}, a line without its end, may be passed on. */
+    /** Whether the line {@code buffer[start, end)}, without its CRLF, may be forwarded. */
     public static boolean isAllowed(byte[] buffer, int start, int end) {
         int colon = start;
         while (colon < end && Octets.isToken(buffer[colon])) {

@@ -6,9 +6,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** The opening handshake of a WebSocket (RFC 6455 §4), as somebody between its two ends has to see it. */
+/** Validates the WebSocket opening handshake (RFC 6455 §4) as an intermediary. */
 public final class WebSocketHandshake {
-    /** What both sides say of the connection when they upgrade it; whole lines. */
+    /** The upgrade header lines of both request and response. */
     public static final String UPGRADE_LINES = "Connection: Upgrade\r\nUpgrade: websocket\r\n";
 
     private static final byte[] WEBSOCKET = Octets.ascii("websocket");
@@ -25,7 +25,7 @@ public final class WebSocketHandshake {
 
     private WebSocketHandshake() {}
 
-    /** What is wrong with a client's half. */
+    /** Errors in the client's handshake. */
     public enum Fault {
         METHOD("A WebSocket handshake must use GET"),
         BODY("A WebSocket handshake must not have a body"),
@@ -44,7 +44,7 @@ public final class WebSocketHandshake {
         }
     }
 
-    /** Whether the client wants to go on with a WebSocket; HTTP/1.0 cannot ask for it (RFC 9110 §7.8). */
+    /** Whether the client requests a WebSocket upgrade. HTTP/1.0 cannot (RFC 9110 §7.8). */
     public static boolean isAsked(ParsedRequest request) {
         FieldTable fields = request.fields();
         return fields.upgrade() >= 0
@@ -78,7 +78,7 @@ public final class WebSocketHandshake {
         return false;
     }
 
-    /** RFC 6455 §4.2.1; null when it is good. */
+    /** Checks RFC 6455 §4.2.1; null if valid. */
     public static @Nullable Fault fault(ParsedRequest request) {
         FieldTable fields = request.fields();
         if (request.method() != Method.GET) {
@@ -117,7 +117,7 @@ public final class WebSocketHandshake {
         }
     }
 
-    /** Whether the backend's 101 is the answer to this request (RFC 6455 §4.1); one with a body is none. */
+    /** Whether the backend's 101 matches this request and has no body (RFC 6455 §4.1). */
     public static boolean isAccepted(ParsedRequest request, ParsedResponse answer) {
         FieldTable fields = answer.fields();
         int key = only(request.buffer(), request.fields(), KEY);
@@ -135,7 +135,7 @@ public final class WebSocketHandshake {
                 expected, 0, expected.length, answer.buffer(), fields.valueStart(accept), fields.valueEnd(accept));
     }
 
-    /** The {@code Sec-WebSocket-Accept} that a good request is to be answered with. */
+    /** The expected {@code Sec-WebSocket-Accept} for a valid request. */
     public static byte[] accept(ParsedRequest request) {
         int key = only(request.buffer(), request.fields(), KEY);
         if (key < 0) {

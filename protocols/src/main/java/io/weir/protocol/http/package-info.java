@@ -1,5 +1,6 @@
 /**
- * HTTP as values: heads, field names, problems, rate-limit fields. No IO; sees only the JDK. Open {@link RequestHead} first.
+ * HTTP values: heads, header names, problems and rate limit headers. No I/O; depends only on the JDK. Start with {@link
+ * RequestHead}.
  */
 @NullMarked
 package io.weir.protocol.http;

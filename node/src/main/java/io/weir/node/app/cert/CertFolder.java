@@ -26,15 +26,15 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
- * A folder with authorities and the leaves they issued. What is there and good is kept, so that asking again changes
- * nothing: an authority for ever, a leaf until a third of its life is left.
+ * A directory of CAs and their leaf certificates. Valid files are reused, so repeated calls change nothing: a CA
+ * indefinitely, a leaf until a third of its lifetime remains.
  *
- * <p>The nodes of a cluster have an authority of their own: being a client of the gateway must not let anybody join it.
+ * <p>Nodes have a separate CA, so that a client certificate cannot be used to join the cluster.
  */
 public final class CertFolder {
     static final String CLIENTS_AND_SERVERS = "ca";
     static final String NODES = "cluster-ca";
-    /** Each node's certificate has this name; nodes only talk to those that share a name with them. */
+    /** In every node certificate. Nodes only accept peers that share a name with them. */
     static final String EVERY_NODE = "weir-node";
 
     private static final List<String> HERE = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
@@ -47,17 +47,17 @@ public final class CertFolder {
         this.now = now;
     }
 
-    /** What was done for a leaf, and until when it is valid. */
+    /** A leaf certificate's files and expiry, and the action taken. */
     public record Leaf(Outcome outcome, Path chain, Path key, Path authority, Set<String> names, Instant until) {}
 
-    /** What was done. */
+    /** The action taken for a leaf certificate. */
     public enum Outcome {
         MADE,
         RENEWED,
         KEPT
     }
 
-    /** @param hosts besides this machine's own names; names that the leaf has already stay */
+    /** @param hosts added to this machine's names and those already in the certificate */
     public Leaf server(List<String> hosts) throws IOException, GeneralSecurityException {
         return leaf("localhost", CLIENTS_AND_SERVERS, new Subject("localhost", names(hosts), Subject.Use.SERVER));
     }
@@ -133,10 +133,7 @@ public final class CertFolder {
         return made;
     }
 
-    /**
-     * Two files: {@code NAME.pem} with a chain, {@code NAME.key} with its key (PKCS#8), which only its owner reads. Each is
-     * replaced at once, never seen half written.
-     */
+    /** {@code NAME.pem} with a chain and owner-only {@code NAME.key} with its PKCS#8 key. Each file is replaced atomically. */
     private record PemPair(Path chain, Path key) {
         private static final String OWNER_ONLY = "rw-------";
         private static final String FOR_ALL = "rw-r--r--";
@@ -187,7 +184,7 @@ public final class CertFolder {
             Files.move(newChain, chain, StandardCopyOption.ATOMIC_MOVE);
         }
 
-        /** Has its permissions before it has content. */
+        /** Writes a temporary sibling file, setting permissions before content. */
         private static Path beside(Path file, String content, String permissions) throws IOException {
             Path fresh = file.resolveSibling(file.getFileName() + ".new");
             Files.deleteIfExists(fresh);

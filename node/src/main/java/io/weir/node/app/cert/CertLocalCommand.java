@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code weir cert local}: says what it made, and how to use it. */
+/** {@code weir cert local}: creates certificates and prints how to use them. */
 @Command(
         name = "local",
         description = {

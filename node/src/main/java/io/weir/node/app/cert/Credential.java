@@ -5,9 +5,9 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * A certificate with its key. {@link #toString} does not show the key.
+ * A certificate with its key. {@link #toString} omits the key.
  *
- * @param chain the leaf first; not the authority itself, which who verifies has
+ * @param chain leaf first; without the CA, which the verifier already has
  */
 record Credential(List<X509Certificate> chain, PrivateKey key) {
     Credential {

@@ -29,22 +29,19 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/**
- * A certificate authority of one's own: ECDSA on P-256 throughout. It issues leaves only, no further authorities
- * (RFC 5280 §4.2.1.9: a path length of 0).
- */
+/** A local CA using ECDSA P-256. It issues only leaf certificates (RFC 5280 §4.2.1.9: path length 0). */
 record LocalAuthority(Credential own) {
     static final Duration LIFE = Duration.ofDays(3650);
     static final Duration LEAF_LIFE = Duration.ofDays(90);
 
-    /** Clocks differ: a new certificate is valid a little before now. */
+    /** New certificates are backdated to allow for clock skew. */
     private static final Duration BACKDATED = Duration.ofMinutes(10);
 
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SERIAL_BITS = 127;
     private static final int TAG_BYTES = 3;
 
-    /** @param name a tag is added, so that authorities made at several places are told apart */
+    /** @param name gets a suffix to distinguish CAs created in different places */
     static LocalAuthority create(String name, Instant now) throws GeneralSecurityException, IOException {
         KeyPair keys = keyPair();
         byte[] tag = new byte[TAG_BYTES];

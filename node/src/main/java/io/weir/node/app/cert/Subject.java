@@ -14,13 +14,13 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.util.IPAddress;
 
 /**
- * Whom a leaf is for.
+ * The subject of a leaf certificate.
  *
- * @param name its common name
- * @param alternatives host names, {@code *.} names, addresses, mail addresses, in the form of {@link #canonical}
+ * @param name the common name
+ * @param alternatives host names, {@code *.} names, IP and email addresses, in {@link #canonical} form
  */
 record Subject(String name, Set<String> alternatives, Use use) {
-    /** What a leaf may be used for, and for nothing else (RFC 5280 §4.2.1.12). */
+    /** Extended key usage (RFC 5280 §4.2.1.12). */
     enum Use {
         SERVER(KeyPurposeId.id_kp_serverAuth),
         CLIENT(KeyPurposeId.id_kp_clientAuth),
@@ -47,7 +47,7 @@ record Subject(String name, Set<String> alternatives, Use use) {
         alternatives = Set.copyOf(alternatives);
     }
 
-    /** One form for each name, so that names can be compared. Empty if it is none that a certificate can be made for. */
+    /** Normalizes a name for comparison. Empty if it is not valid in a certificate. */
     static Optional<String> canonical(String text) {
         if (IPAddress.isValid(text)) {
             return Optional.of(new InetSocketAddress(text, 0).getAddress().getHostAddress());
@@ -58,7 +58,7 @@ record Subject(String name, Set<String> alternatives, Use use) {
         return usable ? Optional.of(text.contains("@") ? text : lower) : Optional.empty();
     }
 
-    /** The same subject, with the names that another certificate has too. */
+    /** Returns a copy that also has the certificate's names. */
     Subject withNamesOf(X509Certificate certificate) {
         Set<String> all = new LinkedHashSet<>(alternatives);
         all.addAll(namesOf(certificate));
@@ -92,7 +92,7 @@ record Subject(String name, Set<String> alternatives, Use use) {
                 }
             }
         } catch (CertificateParsingException e) {
-            // It names nothing that can be read.
+            // The certificate has no readable names.
         }
         return names;
     }

@@ -1,7 +1,4 @@
-/**
- * {@code weir cert}: certificates for trying things out on one machine, from a certificate authority of one's own. Knows
- * nothing of a running node. Open {@code CertLocalCommand} first.
- */
+/** {@code weir cert}: test certificates from a local CA. Independent of a running node. Start with {@code CertLocalCommand}. */
 @NullMarked
 package io.weir.node.app.cert;
 

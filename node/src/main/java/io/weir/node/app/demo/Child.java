@@ -9,29 +9,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of the demo: a JVM of this installation.
+ * A child JVM of the demo.
  *
- * @param name as the demo calls it: {@code node 1}, {@code backend b1}
- * @param log where its output goes
+ * @param name the display name: {@code node 1}, {@code backend b1}
+ * @param log its output file
  */
 record Child(String name, Process process, Path log) {
     /**
-     * Where children come from.
+     * Starts child processes.
      *
-     * @param home the installation: {@code jvm/ROLE.args} is there
-     * @param folder the demo's own, for logs and {@code NAME.pid}
-     * @param keep whether the folder stays when the demo dies
+     * @param home the installation directory, containing {@code jvm/ROLE.args}
+     * @param folder holds logs and {@code NAME.pid}
+     * @param keep whether to keep the folder when the demo dies
      */
     record Nursery(Path home, Path folder, boolean keep) {
         /**
          * Starts a process.
          *
-         * @param role whose JVM flags: {@code node} or {@code backend}
+         * @param role selects the JVM flags: {@code node} or {@code backend}
          */
         Child start(String name, String role, List<String> arguments) throws IOException {
             List<String> command = new ArrayList<>();
             if (Files.isExecutable(SETSID)) {
-                // Ctrl-C reaches everything in the terminal's foreground group; only the demo itself shall hear it.
+                // Ctrl-C reaches the whole foreground process group, but only the demo should receive it.
                 command.add(SETSID.toString());
             }
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -53,7 +53,7 @@ record Child(String name, Process process, Path log) {
             return child;
         }
 
-        /** As the launcher does: its archive of classes, and what the user adds. */
+        /** Splits the launcher's JVM flags: the class archive and user options. */
         private static List<String> flags(@Nullable String text) {
             return text == null || text.isBlank()
                     ? List.of()
@@ -72,12 +72,12 @@ record Child(String name, Process process, Path log) {
         return process.isAlive();
     }
 
-    /** Asks it to end. */
+    /** Requests graceful termination. */
     void end() {
         process.destroy();
     }
 
-    /** Waits for its end, and forces it when the time is over. */
+    /** Waits for the process to exit and kills it on timeout. */
     void awaitEnd(long millis) throws InterruptedException {
         if (!process.waitFor(millis, TimeUnit.MILLISECONDS)) {
             process.destroyForcibly().waitFor();

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backend that names itself in its answers. The last path segment chooses: {@code healthz}; {@code slow?ms=N} answers
- * after N milliseconds; {@code fail} answers 500; {@code echo} sends the request's body back; else what was received is
- * told as JSON.
+ * A backend that includes its name in responses. The last path segment selects the behaviour: {@code healthz}; {@code
+ * slow?ms=N} responds after N milliseconds; {@code fail} returns 500; {@code echo} returns the request body; anything
+ * else describes the request as JSON.
  */
 public final class DemoBackend implements AutoCloseable {
     private static final int THREADS = 64;
@@ -56,7 +56,6 @@ public final class DemoBackend implements AutoCloseable {
         return backend;
     }
 
-    /** The port that it listens on. */
     public int port() {
         return server.getAddress().getPort();
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code weir demo-backend}: one backend, until it is ended. */
+/** {@code weir demo-backend}: runs one backend until terminated. */
 @Command(
         name = "demo-backend",
         description = "Runs a small backend that includes its name in its responses.",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code weir demo}: starts everything, tells what to try, and stops everything. */
+/** {@code weir demo}: starts a local cluster, prints example commands and cleans up on exit. */
 @Command(
         name = "demo",
         description = "Runs a cluster with sample backends on this machine. Ctrl-C stops all of it.",

@@ -11,11 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Who gets which port. Everything follows from the base port, so that several demos can run side by side.
+ * The demo's ports. All derive from the base port, so that several demos can run side by side.
  *
- * @param nodes how many nodes, 1 to 9
- * @param basePort node 1's data port; its admin port is 100 higher, its cluster port 200, its port for
- *     HTTPS 363, the first backend's port 1021
+ * @param nodes 1 to 9
+ * @param basePort node 1's data port; admin is +100, cluster +200, HTTPS +363 and the first backend +1021
  */
 record DemoPlan(int nodes, int basePort) {
     static final int BACKENDS = 3;
@@ -62,14 +61,14 @@ record DemoPlan(int nodes, int basePort) {
         return basePort + BACKEND + backend - 1;
     }
 
-    /** The members that a starting node asks, the same list for each: {@code host:port,host:port,...}. */
+    /** The seed list shared by all nodes: {@code host:port,host:port,...}. */
     String seeds() {
         return IntStream.rangeClosed(1, nodes)
                 .mapToObj(node -> "127.0.0.1:" + clusterPort(node))
                 .collect(Collectors.joining(","));
     }
 
-    /** The example document with this plan's ports in place of the default ones. */
+    /** The example configuration with this plan's ports in place of the defaults. */
     String document(String example) {
         String text = example.replace("127.0.0.1:" + DEFAULT_BASE_PORT, "127.0.0.1:" + basePort)
                 .replace("127.0.0.1:" + (DEFAULT_BASE_PORT + SECURE), "127.0.0.1:" + securePort(1));
@@ -94,7 +93,7 @@ record DemoPlan(int nodes, int basePort) {
         return needs;
     }
 
-    /** What is wrong with the first port that somebody else holds; empty if all are free. */
+    /** An error message for the first port in use; empty if all are free. */
     Optional<String> conflict() {
         return needs().stream()
                 .filter(need -> !isFree(need.port()))
@@ -104,7 +103,7 @@ record DemoPlan(int nodes, int basePort) {
 
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
-            // As a server does: what a demo before this one left in TIME_WAIT is no conflict.
+            // Sockets left in TIME_WAIT by an earlier demo are not a conflict.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;

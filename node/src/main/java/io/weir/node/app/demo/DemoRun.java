@@ -16,7 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** One run of the demo: its processes, from the first to the last. */
+/** Manages the processes of one demo run. */
 final class DemoRun implements AutoCloseable {
     private static final Duration READY_WITHIN = Duration.ofSeconds(90);
     private static final long GRACE_MILLIS = 12_000;
@@ -36,9 +36,9 @@ final class DemoRun implements AutoCloseable {
     }
 
     /**
-     * Starts everything, says what runs, and watches until the last node is gone or the thread is ended.
+     * Starts all processes, prints a summary and monitors them until the last node exits or the thread is stopped.
      *
-     * @return false if it did not start
+     * @return false if startup failed
      */
     boolean untilEnded(String token) throws IOException, InterruptedException {
         System.out.println("weir: starting " + plan.nodes() + " nodes and " + DemoPlan.BACKENDS + " backends ...");
@@ -69,7 +69,7 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    /** What the nodes share, so that certificates can be uploaded. Only its owner can read it, from its first moment on. */
+    /** Creates the cluster secret, needed for certificate uploads, with owner-only access from the start. */
     private static void writeSecret(Path file) throws IOException {
         byte[] secret = new byte[32];
         new SecureRandom().nextBytes(secret);
@@ -88,7 +88,7 @@ final class DemoRun implements AutoCloseable {
                 "weir.cluster.port=" + plan.clusterPort(node),
                 "weir.cluster.seeds=" + plan.seeds(),
                 "weir.cluster.secret-file=" + folder.resolve(SECRET),
-                // On each node: files that the document names are looked for beside it.
+                // Set on every node, because relative paths resolve against the configuration file.
                 "weir.node.document=" + folder.resolve("weir.yaml"),
                 "weir.access-log.output=" + folder.resolve("access-" + node + ".log")));
         List<String> arguments = new ArrayList<>(List.of("node"));
@@ -129,7 +129,7 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    /** Says who died, and goes on: people kill nodes on purpose. */
+    /** Reports dead processes and continues, since users kill nodes on purpose. */
     private void watch() throws InterruptedException {
         Set<Child> gone = new HashSet<>();
         while (nodes.stream().anyMatch(Child::isAlive)) {
@@ -182,7 +182,7 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    /** What the demo prints once everything runs. */
+    /** The text printed after startup. */
     private static final class DemoText {
         private DemoText() {}
 

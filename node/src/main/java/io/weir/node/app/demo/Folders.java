@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Removes what a demo wrote. */
+/** Deletes directory trees. */
 public final class Folders {
     private Folders() {}
 
-    /** Removes a folder and all in it, as far as it can: others may be removing it too. */
+    /** Deletes a directory recursively, best effort: other processes may be deleting it too. */
     public static void remove(Path folder) {
         try (Stream<Path> all = Files.walk(folder)) {
             List<Path> childrenFirst = all.sorted(Comparator.reverseOrder()).toList();
@@ -20,7 +20,7 @@ public final class Folders {
                 Files.deleteIfExists(path);
             }
         } catch (IOException | UncheckedIOException e) {
-            // Somebody else removed it, or still writes there; the parent tries last.
+            // Another process removed it or is still writing; the parent tries last.
         }
     }
 }

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * The main class of a demo's child: runs a command as {@link Main} does, but not longer than the parent lives. The
- * child's standard input is a pipe from the parent; it ends when the parent does, however that dies.
+ * Main class of demo child processes. Runs {@link Main} and exits when the parent dies, which it detects as end of file
+ * on the standard input pipe.
  */
 public final class Tether {
-    /** What stands for "nothing to remove". */
+    /** The argument meaning "nothing to remove". */
     static final String KEEP = "-";
 
     private static final int PARENT_GONE = 3;
@@ -28,10 +28,10 @@ public final class Tether {
     private static void outliveNobody(String folder) {
         try {
             while (System.in.read() >= 0) {
-                // The parent never writes; the end of the stream is the message.
+                // The parent never writes; end of stream signals its exit.
             }
         } catch (IOException e) {
-            // A pipe that cannot be read has no parent behind it either.
+            // A broken pipe also means that the parent is gone.
         }
         if (!folder.equals(KEEP)) {
             Folders.remove(Path.of(folder));

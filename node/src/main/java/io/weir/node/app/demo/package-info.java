@@ -1,6 +1,6 @@
 /**
- * {@code weir demo}: a whole cluster on one machine, each node and each backend a process of its own. Talks to nodes as a
- * stranger would, through their ports. Open {@code DemoCommand} first.
+ * {@code weir demo}: a cluster on one machine, with one process per node and backend. Reaches nodes only through their
+ * network ports. Start with {@code DemoCommand}.
  */
 @NullMarked
 package io.weir.node.app.demo;

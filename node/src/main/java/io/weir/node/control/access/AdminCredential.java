@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 
-/** What the admin API shows and whom it believes, as its files were at one moment. Immutable, thread-safe. */
+/** A snapshot of the admin API's certificate, key and trusted CAs. Immutable. */
 final class AdminCredential {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final char[] NO_PASSWORD = new char[0];
@@ -36,7 +36,7 @@ final class AdminCredential {
         this.asksClients = asksClients;
     }
 
-    /** What the files hold. */
+    /** The file contents. */
     record Texts(String certificate, String key, Optional<String> trust) {
         static Texts read(NodeSettings.AdminTls settings) throws IOException {
             Optional<Path> trust = settings.trust();
@@ -57,7 +57,7 @@ final class AdminCredential {
         }
     }
 
-    /** @throws IOException saying what is unusable; never with any of its content */
+    /** @throws IOException naming the unusable file, never quoting its content */
     static AdminCredential of(Texts texts) throws IOException {
         try {
             List<X509Certificate> chain = certificates(texts.certificate(), "certificate");
@@ -119,7 +119,7 @@ final class AdminCredential {
         return chain.get(0);
     }
 
-    /** For one connection. A client's certificate is asked for, not insisted on: probes have none. */
+    /** Creates an engine for one connection. Client certificates are optional, because probes have none. */
     SSLEngine engine() {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);
@@ -129,7 +129,7 @@ final class AdminCredential {
         return engine;
     }
 
-    /** Those of TLS 1.3, and of TLS 1.2 the ones with forward secrecy and authenticated encryption. */
+    /** Keeps TLS 1.3 suites, and TLS 1.2 suites with forward secrecy and authenticated encryption. */
     private static String[] modern(String[] suites) {
         List<String> modern = new ArrayList<>();
         Arrays.stream(suites)

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS for the admin API. Its files are looked at again when a connection is made and some seconds have passed; files that
- * cannot be used are reported, and what was good before is used on. Thread-safe.
+ * TLS for the admin API. A new connection triggers a file reload at most every few seconds. Unusable files are reported
+ * and the last valid ones stay in use. Thread-safe.
  */
 public final class AdminTls implements Supplier<SSLEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(AdminTls.class);
@@ -36,8 +36,8 @@ public final class AdminTls implements Supplier<SSLEngine> {
     /**
      * Reads the files.
      *
-     * @param lookAgain they are not read more often than this
-     * @throws IOException saying which of them cannot be used and why
+     * @param lookAgain the minimum interval between reloads
+     * @throws IOException naming the unusable file and the cause
      */
     public static AdminTls of(NodeSettings.AdminTls settings, Duration lookAgain) throws IOException {
         return new AdminTls(settings, lookAgain, load(Texts.read(settings)));
@@ -47,18 +47,18 @@ public final class AdminTls implements Supplier<SSLEngine> {
         return AdminCredential.of(texts);
     }
 
-    /** For a connection that has just come. */
+    /** Creates an engine for a new connection. */
     @Override
     public SSLEngine get() {
         Held now = held;
         if (System.nanoTime() - now.lookedNanos >= lookAgainNanos) {
-            // Several connections may come here at once and read the same; the last one is kept.
+            // Concurrent connections may reload the same files; the last write wins.
             held = now = lookAgain(now);
         }
         return now.credential.engine();
     }
 
-    /** Looks at the files, and at how long the certificate is still valid. Blocks; one thread at a time. */
+    /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
         held = lookAgain(held);
         expiry.look(held.credential.leaf().getNotAfter().toInstant(), Instant.now());

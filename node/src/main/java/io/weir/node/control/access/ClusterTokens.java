@@ -25,8 +25,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens in shared entries. A token is {@code weir_ID_SECRET}; what is kept is the SHA-256 of the secret, which is 256
- * random bits, so nothing slower than a hash is needed. When a token was last used is told the others now and then.
+ * Admin tokens in replicated entries. A token is {@code weir_ID_SECRET}. Only the secret's SHA-256 is stored; the
+ * secret has 256 random bits, so no slow hash is needed. Last-use times are replicated periodically.
  */
 public final class ClusterTokens implements AdminTokens {
     private static final String PREFIX = "weir_";
@@ -50,13 +50,13 @@ public final class ClusterTokens implements AdminTokens {
         entries = SharedEntries.start(system, "admin-tokens", SHARDS, this::changed);
     }
 
-    /** Before the node joins. */
+    /** Call before the node joins. */
     public static ClusterTokens start(ActorSystem<?> system) {
         return new ClusterTokens(system);
     }
 
     /**
-     * Makes the token of this node's own file good on every node, for as long as this node runs and some time more.
+     * Makes this node's file token valid on all nodes while it runs, plus a grace period.
      *
      * @param digest SHA-256 of the token
      */
@@ -75,7 +75,7 @@ public final class ClusterTokens implements AdminTokens {
                         system.executionContext());
     }
 
-    /** This node was away, and may have missed some. */
+    /** Resynchronizes after an absence in which updates may have been missed. */
     public void wasAway() {
         entries.wasAway();
     }
@@ -194,8 +194,8 @@ public final class ClusterTokens implements AdminTokens {
     }
 
     /**
-     * The tokens of the nodes' own files ({@code weir.admin.token-file}) as all nodes know them: each node announces a salted hash
-     * of its own, and again every {@link #ANNOUNCED_EVERY}. One that is announced no more ends after {@link #KEPT}. Thread-safe.
+     * The nodes' file tokens ({@code weir.admin.token-file}). Each node announces a salted hash of its token every
+     * {@link #ANNOUNCED_EVERY}. A token expires {@link #KEPT} after its last announcement. Thread-safe.
      */
     static final class NodeTokens {
         static final Duration ANNOUNCED_EVERY = Duration.ofDays(1);
@@ -211,7 +211,7 @@ public final class ClusterTokens implements AdminTokens {
         }
 
         /**
-         * As it is kept. Nodes that do not know of these entries look for a role in the second part, find none, and leave them out.
+         * The stored form. Older nodes ignore these entries because the second part is not a role.
          *
          * @param digest SHA-256 of the token
          */
@@ -252,7 +252,7 @@ public final class ClusterTokens implements AdminTokens {
             }
         }
 
-        /** @param digest SHA-256 of what was sent */
+        /** @param digest SHA-256 of the presented token */
         Optional<Token> of(byte[] digest) {
             Optional<Token> found = Optional.empty();
             for (Announced announced : byId.values()) {
@@ -267,7 +267,7 @@ public final class ClusterTokens implements AdminTokens {
             return byId.values().stream().map(Announced::token).toList();
         }
 
-        /** Ids of those that have ended at {@code now}. */
+        /** Ids of the tokens expired at {@code now}. */
         List<String> ended(Instant now) {
             return all().stream()
                     .filter(token -> ClusterTokens.isOver(token, now))

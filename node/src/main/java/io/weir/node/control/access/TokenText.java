@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A token as it is kept: the hash of its secret, role, when, until when, by whom, name, with tabs between. */
+/** The stored form of a token, tab-separated: secret hash, role, creation time, expiry, creator, name. */
 final class TokenText {
     private static final int PARTS = 6;
 
@@ -27,7 +27,7 @@ final class TokenText {
                 token.name());
     }
 
-    /** Null when it is none that this version knows. */
+    /** Null if this version does not recognize the format. */
     static @Nullable Stored parse(String id, String text) {
         String[] parts = text.split("\t", PARTS);
         try {

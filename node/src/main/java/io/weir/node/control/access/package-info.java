@@ -1,4 +1,4 @@
-/** Who may use the admin API: its tokens, on every node. Open {@code ClusterTokens} first. */
+/** Admin API access control: cluster-wide tokens and TLS. Start with {@code ClusterTokens}. */
 @NullMarked
 package io.weir.node.control.access;
 

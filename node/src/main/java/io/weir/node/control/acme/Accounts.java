@@ -29,7 +29,7 @@ import org.shredzone.acme4j.exception.AcmeServerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cluster's accounts with ACME servers: made when they are first needed, then kept. Blocks. */
+/** The cluster's ACME accounts, created on first use and then stored. Blocks. */
 final class Accounts {
     private static final String KIND = "acme-account";
     private static final String UNKNOWN = "urn:ietf:params:acme:error:accountDoesNotExist";
@@ -47,7 +47,7 @@ final class Accounts {
         return new RecordId(KIND, OrderTerms.account(terms));
     }
 
-    /** With the account that there is, or else with a new one. */
+    /** Logs in with the stored account, creating one if needed. */
     Login login(Session session, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
         Optional<byte[]> kept = Waiting.on(vault.fetch(id(terms)));
         if (kept.isEmpty() && vault.isUnreadable(id(terms))) {
@@ -60,7 +60,7 @@ final class Accounts {
         return create(session, terms, Keys.ec());
     }
 
-    /** The server does not know it any more: it gets a new one with the same key. */
+    /** Replaces an account that the server no longer recognizes, reusing its key. */
     Login renew(Login lost, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
         LOG.warn("{} no longer recognises {}; creating a new account", terms.directory(), lost.getAccountLocation());
         return create(lost.getSession(), terms, lost.getKeyPair());
@@ -93,16 +93,16 @@ final class Accounts {
         }
     }
 
-    /** Whether the server says that the account is none, as one that has lost its memory does. */
+    /** Whether the server reports that the account does not exist, for example after losing its data. */
     static boolean isUnknown(AcmeServerException refused) {
         return UNKNOWN.equals(refused.getType().toString());
     }
 
     /**
-     * An account as the cluster keeps it, before it is sealed.
+     * The stored form of an account, before encryption.
      *
      * @param keys an EC pair
-     * @param location what the server calls it
+     * @param location the account URL
      */
     private record AccountRecord(KeyPair keys, URL location) {
         private static final int VERSION = 1;
@@ -124,7 +124,7 @@ final class Accounts {
             return bytes.toByteArray();
         }
 
-        /** @throws OrderFailure when a later Weir wrote it in a form of its own */
+        /** @throws OrderFailure if a newer Weir version wrote an unknown format */
         static AccountRecord parse(byte[] bytes) throws OrderFailure {
             try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
                 if (in.readByte() != VERSION) {

@@ -26,7 +26,7 @@ import org.shredzone.acme4j.exception.AcmeServerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gets one certificate from its server, from the first question to the last. Blocks, for minutes if it must. */
+/** Runs a complete ACME order for one certificate. Blocks, possibly for minutes. */
 final class AcmeClient {
     private static final Logger LOG = LoggerFactory.getLogger(AcmeClient.class);
 
@@ -49,13 +49,13 @@ final class AcmeClient {
     }
 
     /**
-     * How long it may take.
+     * Timeouts of an order.
      *
-     * @param order until the last thing of an order is asked; a twelfth more for each host
-     * @param request until its answer is complete
+     * @param order until the order's last request is sent; a twelfth longer per host
+     * @param request until the response is complete
      */
     record Bounds(Duration order, Duration request) {
-        /** For servers that are slow. */
+        /** Long enough for slow servers. */
         static final Bounds USUAL = new Bounds(Duration.ofMinutes(2), Duration.ofSeconds(15));
     }
 
@@ -93,7 +93,7 @@ final class AcmeClient {
         } catch (AcmeException | AcmeProtocolException | AcmeLazyLoadingException e) {
             throw failure(e);
         } catch (RuntimeException e) {
-            // The library has many for answers that it does not expect.
+            // acme4j throws many exception types for unexpected responses.
             LOG.warn("the response of {} cannot be parsed", terms.directory(), e);
             throw OrderFailure.nonsense(e);
         }
@@ -106,7 +106,7 @@ final class AcmeClient {
         return e instanceof AcmeException known ? OrderFailure.of(known) : OrderFailure.nonsense(e);
     }
 
-    /** The library hides it. */
+    /** acme4j wraps the interruption in another exception. */
     private static boolean isInterrupted(Throwable e) {
         Throwable cause = e.getCause();
         return cause != null && (cause instanceof InterruptedException || isInterrupted(cause));
@@ -174,7 +174,7 @@ final class AcmeClient {
         return new Issued(chain.toString(), Keys.pem(keys.getPrivate()));
     }
 
-    /** Asks a server again and again what has become of something, more and more rarely, or when it says. Blocks. */
+    /** Polls a resource's status with backoff, honouring {@code Retry-After}. Blocks. */
     private static final class Polling {
         private static final Duration FIRST = Duration.ofMillis(100);
         private static final Duration MAX_DURATION = Duration.ofSeconds(5);
@@ -182,11 +182,11 @@ final class AcmeClient {
 
         private Polling() {}
 
-        /** One of {@code ends}, or what it was last at {@code bound}. */
+        /** Returns a status in {@code ends}, or the last status seen at {@code bound}. */
         static Status until(PollableResource resource, Set<Status> ends, Instant bound)
                 throws AcmeException, InterruptedException {
             if (Thread.interrupted()) {
-                // Nothing else may have waited long enough to notice it.
+                // No other call may have blocked long enough to notice the interrupt.
                 throw new InterruptedException();
             }
             Duration pause = FIRST;

@@ -26,7 +26,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
-/** This node's part in ordering certificates: it does so while it is the one that does. */
+/** Certificate ordering on this node. Orders run only while it hosts the singleton. */
 public final class AcmeOrders implements Orders, OrderCounters {
     private final OrderRun run;
     private final Courses courses;
@@ -44,12 +44,12 @@ public final class AcmeOrders implements Orders, OrderCounters {
     }
 
     /**
-     * What it takes.
+     * Dependencies.
      *
-     * @param vault where accounts are kept, and how far things are
-     * @param kept where issued certificates go
-     * @param challenges the nodes answer
-     * @param certificates what this node has
+     * @param vault stores accounts and order state
+     * @param kept stores issued certificates
+     * @param challenges publishes challenges to all nodes
+     * @param certificates this node's certificates
      */
     public record Ports(
             Vault vault,
@@ -59,7 +59,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
             Secrets secrets,
             InstantSource clock) {}
 
-    /** @param live the live document */
+    /** @param live the live configuration */
     public static AcmeOrders start(ActorSystem<?> system, Ports ports, Supplier<GatewayDocument> live) {
         AcmeOrders orders = new AcmeOrders(ports);
         OrderPorts work = new OrderPorts(live, ports.certificates, orders.run, ports.clock, orders::count);

@@ -24,14 +24,14 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client whose answers are complete when they are given out, and neither too long nor too late. The library reads them as
- * streams, without a bound, and the JDK's cannot even be interrupted.
+ * An HTTP client that buffers each response, with size and time limits. acme4j reads responses as unbounded streams,
+ * and the JDK's streams cannot be interrupted.
  */
 final class BoundedClient extends HttpClient {
     private final HttpClient client;
     private final Duration bound;
 
-    /** @param bound for each request, from its beginning to the end of its answer */
+    /** @param bound timeout per request, up to the end of its response */
     BoundedClient(HttpClient client, Duration bound) {
         this.client = client;
         this.bound = bound;
@@ -111,9 +111,9 @@ final class BoundedClient extends HttpClient {
         return client.executor();
     }
 
-    /** Collects a body before it is given to another subscriber, all at once; one that is too long is none. */
+    /** Buffers a whole body before passing it to another subscriber. Fails if it is too large. */
     static final class WholeBody<T> implements HttpResponse.BodySubscriber<T> {
-        /** A directory, an order of a hundred hosts, a chain: none comes near. */
+        /** Far above the size of a directory, a chain or an order for a hundred hosts. */
         static final int MAX_BYTES = 1024 * 1024;
 
         private final HttpResponse.BodySubscriber<T> then;

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** How ordering has gone, by certificate, as the cluster keeps it: through restarts, and for each node to show. */
+/** The order state of each certificate. Replicated, so that it survives restarts and any node can report it. */
 final class Courses {
     private static final String KIND = "acme-order";
     private static final int VERSION = 1;
@@ -29,19 +29,19 @@ final class Courses {
         return new RecordId(KIND, certificate);
     }
 
-    /** As this node knows it. What cannot be read is begun anew: it is of use, but not needed. */
+    /** Reads the local replica. Unreadable state is reset, since it is useful but not essential. */
     OrderCourse get(String certificate) {
         return vault.get(id(certificate)).map(Courses::parse).orElse(OrderCourse.NEW);
     }
 
-    /** As most of the nodes know it; where they do not say, nothing is ordered, nor noted. Blocks. */
+    /** Reads from a majority. Without one, nothing is ordered or recorded. Blocks. */
     OrderCourse fetch(String certificate) throws OrderFailure, InterruptedException {
         return Waiting.on(vault.fetchAgreed(id(certificate)))
                 .map(Courses::parse)
                 .orElse(OrderCourse.NEW);
     }
 
-    /** Blocks until most of the nodes have it. */
+    /** Blocks until a majority has stored the state. */
     void put(String certificate, OrderCourse course) throws OrderFailure, InterruptedException {
         Waiting.on(vault.put(id(certificate), bytes(course)));
     }
@@ -50,7 +50,7 @@ final class Courses {
         return vault.put(id(certificate), bytes(get(certificate).asked()));
     }
 
-    /** Certificates of which there is one. */
+    /** Names of the certificates that have order state. */
     Set<String> names() {
         return vault.names(KIND);
     }
@@ -60,7 +60,7 @@ final class Courses {
         vault.remove(id(certificate));
     }
 
-    /** Does not wait: for a node that is ending. */
+    /** Writes without waiting, for use during shutdown. */
     void putSoon(String certificate, OrderCourse course) {
         vault.put(id(certificate), bytes(course));
     }

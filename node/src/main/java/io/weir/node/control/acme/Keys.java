@@ -9,7 +9,7 @@ import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
-/** Makes keys and writes PEM (RFC 7468). */
+/** Generates keys and writes PEM (RFC 7468). */
 final class Keys {
     private static final int RSA_BITS = 2048;
 

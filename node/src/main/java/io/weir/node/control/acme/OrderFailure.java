@@ -8,7 +8,7 @@ import org.shredzone.acme4j.exception.AcmeNetworkException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
 
-/** Why there is no certificate; the message goes on after the certificate's name. It is short, of one line, and not secret. */
+/** A failed order. The message is shown after the certificate's name; it is one short line without secrets. */
 final class OrderFailure extends Exception {
     private static final long serialVersionUID = 1L;
     private static final int MAX = 500;
@@ -38,12 +38,12 @@ final class OrderFailure extends Exception {
         return nonsense(e);
     }
 
-    /** Not what the protocol says. */
+    /** The server's response violates the protocol. */
     static OrderFailure nonsense(Exception e) {
         return new OrderFailure("the server's response is invalid: " + e.getMessage());
     }
 
-    /** The problem and those that it consists of. */
+    /** Describes the problem and its subproblems. */
     static String text(Problem problem) {
         StringBuilder text = new StringBuilder();
         problem.getIdentifier().ifPresent(about -> text.append(about).append(": "));
@@ -53,7 +53,7 @@ final class OrderFailure extends Exception {
         return text.toString();
     }
 
-    /** Somebody else wrote it. */
+    /** Sanitizes untrusted text. */
     private static String plain(String text) {
         StringBuilder plain = new StringBuilder();
         text.codePoints()
@@ -66,7 +66,7 @@ final class OrderFailure extends Exception {
         return String.valueOf(getMessage());
     }
 
-    /** When the server wants to be asked again. */
+    /** The retry time given by the server. */
     Optional<Instant> retryAfter() {
         return retryAfter;
     }

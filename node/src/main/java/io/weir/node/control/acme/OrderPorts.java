@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What the orderer works with.
+ * The orderer's dependencies.
  *
- * @param live the document whose certificates are ordered
- * @param certificates what this node has
- * @param ended is told what became of each attempt
+ * @param live the configuration whose certificates are ordered
+ * @param certificates this node's certificates
+ * @param ended receives the outcome of each attempt
  */
 record OrderPorts(
         Supplier<GatewayDocument> live,

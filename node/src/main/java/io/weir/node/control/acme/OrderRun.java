@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One attempt, from "is it really due" to "kept by all". Blocks: only on the thread of orders. */
+/** One order attempt, from the due check to storing the certificate. Blocks; runs only on the order thread. */
 final class OrderRun {
     private static final Logger LOG = LoggerFactory.getLogger(OrderRun.class);
 
@@ -38,17 +38,16 @@ final class OrderRun {
         this.jitter = jitter;
     }
 
-    /** What became of it. */
     enum Outcome {
-        /** Another node had done it. */
+        /** Another node has already ordered it. */
         NOT_DUE,
-        /** It could not even be noted that it begins. */
+        /** The start of the attempt could not be recorded. */
         NOT_TRIED,
         ISSUED,
         FAILED
     }
 
-    /** When it should be ordered, as this node sees it. */
+    /** When the next order is due, according to local state. */
     Instant due(String name, Acme terms, @Nullable CertificateMaterial held) {
         return due(courses.get(name), terms, Optional.ofNullable(held));
     }
@@ -60,7 +59,7 @@ final class OrderRun {
         return course.due(OrderTerms.of(terms), held.map(material -> Validity.of(material.chain())), covers);
     }
 
-    /** What others may have done meanwhile counts; where most of them cannot be asked, nothing is ordered. */
+    /** Orders unless another node has done so meanwhile. Does nothing without a majority. */
     Outcome order(Certificate certificate, Acme terms) throws InterruptedException {
         String name = certificate.name();
         try {
@@ -93,7 +92,7 @@ final class OrderRun {
         }
     }
 
-    /** Lets go of what no document has, when it is of no use any more. */
+    /** Removes obsolete state of certificates that are no longer configured. */
     void tidy(Set<String> declared) {
         for (String name : courses.names()) {
             if (!declared.contains(name)) {

@@ -25,23 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one in the cluster who orders: looks every second which certificate of the live document is due for longest, and
- * orders that one, on a thread of its own. One after the other: they are few, and servers count.
+ * The cluster singleton that orders certificates. Every second it picks the most overdue one and orders it on a
+ * dedicated thread. Orders run one at a time: there are few, and servers apply rate limits.
  */
 final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** So many looks are left out when orders cannot be made at all: most of the nodes are away, the vault is full. */
+    /** Ticks to skip when ordering is impossible (no majority, or the vault is full). */
     private static final int REST = 15;
 
-    /** Every so many looks what is of no use any more is let go. */
+    /** Ticks between cleanups of obsolete state. */
     private static final int TIDY = 3600;
 
     private static final Logger LOG = LoggerFactory.getLogger(Orderer.class);
 
     private final OrderPorts ports;
     private final ExecutorService thread;
-    /** Those that could not even be tried when it was their turn: all others come first. */
+    /** Certificates whose attempt could not start. All others go first. */
     private final Set<String> passedOver = new HashSet<>();
 
     private String trying = "";
@@ -63,7 +63,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
         return create(ports, LOOK);
     }
 
-    /** @param look time between two looks */
+    /** @param look the tick interval */
     static Behavior<OrderCommand> create(OrderPorts ports, Duration look) {
         Behavior<OrderCommand> orderer = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(OrderCommand.Own.TICK, look);
@@ -156,9 +156,9 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
         return this;
     }
 
-    /** What the singleton hears, from itself and from its thread only. */
+    /** Local messages, sent only by the singleton and its order thread. */
     sealed interface OrderCommand {
-        /** Time has passed. */
+        /** Timer messages. */
         enum Own implements OrderCommand {
             TICK
         }

@@ -13,9 +13,9 @@ import org.shredzone.acme4j.challenge.Http01Challenge;
 import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
 
 /**
- * A challenge that every node answers until it is closed. Blocks while the nodes are told.
+ * A challenge served by every node until closed. Opening blocks during replication.
  *
- * @param challenge the server may be told to look
+ * @param challenge ready for validation by the server
  */
 record Proof(Challenge challenge, Runnable closing) implements AutoCloseable {
     /** @throws OrderFailure when the server does not offer this kind */

@@ -26,7 +26,7 @@ import org.shredzone.acme4j.connector.HttpConnector;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.AbstractAcmeProvider;
 
-/** How an ACME server is reached: any server, believed if {@code trust} vouches for it. */
+/** An acme4j provider for any ACME server whose certificate verifies against {@code trust}. */
 final class ServerConnections extends AbstractAcmeProvider {
     private final HttpClient client;
 
@@ -35,8 +35,8 @@ final class ServerConnections extends AbstractAcmeProvider {
     }
 
     /**
-     * @param patience for one request
-     * @throws OrderFailure when {@code trust} cannot be read
+     * @param patience timeout per request
+     * @throws OrderFailure if {@code trust} cannot be read
      */
     static ServerConnections trusting(Optional<SecretRef> trust, Secrets secrets, Duration patience)
             throws OrderFailure {
@@ -98,8 +98,8 @@ final class ServerConnections extends AbstractAcmeProvider {
     }
 
     /**
-     * Builds one and the same client again and again: acme4j asks for a new one with every request, and each has a thread and
-     * makes a TLS handshake.
+     * Always builds the same client. acme4j requests a new one for every request, which would cost a thread and a TLS
+     * handshake each time.
      */
     private static final class OneClient implements HttpClient.Builder {
         private final HttpClient client;

@@ -6,13 +6,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for the other nodes. Only on the thread of orders. */
+/** Blocks on cluster operations. Use only on the order thread. */
 final class Waiting {
     private static final long BOUND_SECONDS = 15;
 
     private Waiting() {}
 
-    /** @throws OrderFailure when they do not confirm it */
+    /**
+     * Waits for a cluster operation, on the order thread only.
+     *
+     * @throws OrderFailure if the other nodes do not confirm it
+     */
     static <T> T on(CompletionStage<T> stage) throws OrderFailure, InterruptedException {
         try {
             return stage.toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);

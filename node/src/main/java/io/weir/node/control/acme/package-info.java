@@ -1,7 +1,7 @@
 /**
- * Certificates that are ordered from ACME servers (RFC 8555): one node at a time does it, for all. Sees {@code state},
- * {@code decide}, what keeps certificates and secrets, and acme4j, which nothing else sees. Open {@link
- * io.weir.node.control.acme.AcmeOrders} first.
+ * Orders certificates from ACME servers (RFC 8555), on one node for the whole cluster. Depends on {@code state}, {@code
+ * decide} and the certificate and secret stores, and is the only user of acme4j. Start with {@link
+ * io.weir.node.control.acme.AcmeOrders}.
  */
 @NullMarked
 package io.weir.node.control.acme;

@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether a node's audit files are as they were written. */
+/** Verifies the integrity of a node's audit files. */
 public final class AuditCheck {
     private AuditCheck() {}
 
     /**
-     * Reads files of one node as one chain, and says the first line that breaks it.
+     * Verifies one node's files as a single hash chain and prints the first line that breaks it.
      *
-     * @param files the oldest first
-     * @return whether the chain is whole
-     * @throws IOException naming the file that cannot be read
+     * @param files oldest first
+     * @return whether the chain is intact
+     * @throws IOException naming the unreadable file
      */
     public static boolean run(List<Path> files, PrintStream out) throws IOException {
         List<String> lines = new ArrayList<>();

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's own entries in a file that is only added to, each line on disk before it counts. Put aside when it has
- * grown; the chain goes on in the next file. Blocks; used by one thread at a time.
+ * This node's append-only audit file. Each line is synced before it is acknowledged. The file is rotated by size, and
+ * the hash chain continues in the next one. Blocks; used by one thread at a time.
  */
 final class AuditJournal {
     private static final Logger LOG = LoggerFactory.getLogger(AuditJournal.class);
@@ -38,10 +38,9 @@ final class AuditJournal {
     }
 
     /**
-     * Goes on where the file ends. A file that was tampered with is said in the log and goes on all the same: the break
-     * stays visible in it.
+     * Opens the file for appending. Tampering is logged but not repaired, so the break stays visible.
      *
-     * @param keep so many files put aside stay
+     * @param keep number of rotated files to retain
      */
     static AuditJournal open(Path file, long rotateBytes, int keep) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
@@ -53,7 +52,7 @@ final class AuditJournal {
         String last = lastHash(lines).or(() -> lastHash(aside(file, 1))).orElse(AuditLine.NOTHING);
         FileChannel channel = append(file);
         if (channel.size() > 0 && broken == lines.size() - 1) {
-            // The disk was full, or the process ended, within a line.
+            // A full disk or a crash left a partial line.
             write(channel, "\n");
         }
         return new AuditJournal(file, rotateBytes, keep, channel, last);
@@ -87,7 +86,7 @@ final class AuditJournal {
                 file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND), PrivateFiles.attributes(file));
     }
 
-    /** What the next entry has to name as the one before. */
+    /** The hash that the next entry must reference. */
     String last() {
         return last;
     }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An entry as a line of JSON. Its last field is the hash of all that is before that field, and that names the hash of the
- * node's entry before: who changes or takes out a line has to change all that follow, on every node.
+ * An entry as a JSON line. The last field is the hash of everything before it, which includes the hash of the node's
+ * previous entry. Altering or removing a line requires rewriting all later ones on every node.
  */
 final class AuditLine {
-    /** What the first entry of a node follows. */
+    /** The previous hash of a node's first entry. */
     static final String NOTHING = "0".repeat(64);
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -32,7 +32,7 @@ final class AuditLine {
         }
     }
 
-    /** Empty when it is no entry, or not as it was written. */
+    /** Empty if the line is malformed or its hash does not match. */
     static Optional<Entry> read(String line) {
         try {
             Entry entry = JSON.readValue(line, Entry.class);
@@ -46,7 +46,7 @@ final class AuditLine {
         }
     }
 
-    /** The number, from 0, of the first line that is not as it was written or does not follow the one before; or -1. */
+    /** Zero-based index of the first line that was altered or breaks the chain, or -1. */
     static int firstBroken(List<String> lines) {
         String previous = "";
         for (int i = 0; i < lines.size(); i++) {

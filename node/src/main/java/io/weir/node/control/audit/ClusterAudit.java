@@ -25,16 +25,16 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Entries of all nodes in shared entries, bounded; this node's own for longer in its journal. Thread-safe. */
+/** Replicates a bounded number of entries from all nodes. This node's entries are retained longer in its journal. Thread-safe. */
 public final class ClusterAudit implements AuditLog {
-    /** So many entries of all nodes together are held on each: some 5 MB. */
+    /** Total entries held on each node, about 5 MB. */
     static final int HELD = 10_000;
 
     private static final int SHARDS = 512;
     private static final long ROTATE_BYTES = 10L * 1024 * 1024;
     private static final int KEEP = 20;
 
-    /** So that an entry stays well below a frame. */
+    /** Keeps an entry well below the frame size. */
     private static final int MAX_CHANGES = 10;
 
     private static final int MAX_CHANGE = 120;
@@ -59,9 +59,9 @@ public final class ClusterAudit implements AuditLog {
     }
 
     /**
-     * Before the node joins. Blocks while it reads the journal.
+     * Call before the node joins. Blocks while reading the journal.
      *
-     * @param dataDir the journal is its file {@code audit/audit.jsonl}
+     * @param dataDir contains the journal, {@code audit/audit.jsonl}
      */
     public static ClusterAudit start(ActorSystem<?> system, String nodeName, Path dataDir) throws IOException {
         return new ClusterAudit(
@@ -117,7 +117,7 @@ public final class ClusterAudit implements AuditLog {
         }
     }
 
-    /** Rises even while the clock does not. */
+    /** Ids increase even if the clock does not. */
     private String nextId(long nowMillis) {
         number = nowMillis > lastMillis ? 0 : number + 1;
         lastMillis = Math.max(lastMillis, nowMillis);
@@ -163,16 +163,16 @@ public final class ClusterAudit implements AuditLog {
     }
 
     /**
-     * Which entries are no longer held: the oldest. But strangers and holders of small roles can cause as many refusals as they
-     * like, so these go first where they are more than their share: nobody drives out what was done by failing often. All nodes
-     * hold the same, so each leaves out the same.
+     * Selects entries to evict, oldest first. Rejected requests go first when they exceed their share, so that
+     * unprivileged clients cannot flush out real changes by failing often. All nodes hold the same entries and so evict
+     * the same ones.
      */
     static final class AuditSurplus {
         private static final int SHARE_OF_REFUSALS = 5;
 
         private AuditSurplus() {}
 
-        /** @param most so many stay */
+        /** @param most number of entries to retain */
         static Set<String> of(SortedMap<String, Entry> held, int most) {
             Set<String> gone = new LinkedHashSet<>();
             int over = Math.max(0, held.size() - most);

@@ -1,4 +1,4 @@
-/** What was done over the admin API: on each node's disk, and on every node. Open {@code ClusterAudit} first. */
+/** The admin API's audit log, written to local disk and replicated. Start with {@code ClusterAudit}. */
 @NullMarked
 package io.weir.node.control.audit;
 

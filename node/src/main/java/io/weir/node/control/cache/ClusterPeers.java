@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which members' caches can be asked, and where: each tells those members that ask it, with a token of its own that lets them in.
- * Also tells the others what unsafe methods have changed. Thread-safe.
+ * Discovers peer caches. Each member replies to a query with its port and access token. Also broadcasts invalidations
+ * caused by unsafe methods. Thread-safe.
  */
 public final class ClusterPeers implements PeerBook {
     private static final Duration LOOK_EVERY = Duration.ofMillis(300);
@@ -62,7 +62,7 @@ public final class ClusterPeers implements PeerBook {
     private volatile Circle circle = Circle.ALONE;
     private volatile Map<String, PeerPlan> plans = Map.of();
 
-    /** What is known when others can be let in. */
+    /** Available once the peer listener is open. */
     private record Door(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {}
 
     private ClusterPeers(ActorSystem<?> system, Caches caches) {
@@ -81,7 +81,7 @@ public final class ClusterPeers implements PeerBook {
                 Props.empty());
     }
 
-    /** Before the node joins. */
+    /** Call before the node joins. */
     public static ClusterPeers start(ActorSystem<?> system, Caches caches) {
         ClusterPeers peers = new ClusterPeers(system, caches);
         caches.tellChanges(peers.changes::add);
@@ -100,10 +100,10 @@ public final class ClusterPeers implements PeerBook {
     }
 
     /**
-     * Others are let in from now on, and looked for.
+     * Starts accepting and discovering peers.
      *
-     * @param port where
-     * @param tls by host; empty: in plain text
+     * @param port the peer listener's port
+     * @param tls by host; empty for plaintext
      */
     public void open(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {
         door = new Door(port, statuses, tls);
@@ -199,8 +199,8 @@ public final class ClusterPeers implements PeerBook {
     }
 
     /**
-     * What unsafe methods have changed, gathered for a moment and told together. Bounded: what is too much is not told, as RFC 9111
-     * §4.4 allows. Thread-safe, never blocks.
+     * Briefly batches invalidations caused by unsafe methods. Overflow is dropped, as RFC 9111 §4.4 allows.
+     * Thread-safe, never blocks.
      */
     private static final class Changes {
         private static final Logger LOG = LoggerFactory.getLogger(Changes.class);

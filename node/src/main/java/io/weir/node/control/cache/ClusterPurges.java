@@ -20,18 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Purges of the whole cluster: each is a shared entry, and is in force on a node when the node's caches have dropped what is
- * meant. A node that does not see most of the others does not trust its caches; one that sees them again first reads what was
- * purged meanwhile. Thread-safe.
+ * Cluster-wide purges. Each is a replicated entry, applied on a node once its caches have dropped the matching
+ * responses. A node without a majority does not trust its caches, and reads missed purges first when it reconnects.
+ * Thread-safe.
  */
 public final class ClusterPurges implements PurgeDesk {
-    /** 5,000 purges of a URL of 1 KiB make some 80 KiB a shard. */
+    /** 5,000 purges of 1 KiB URLs take about 80 KiB per shard. */
     private static final int SHARDS = 64;
 
     private static final int ID_BYTES = 12;
     private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
 
-    /** Who has been away for so long was removed from the cluster long ago, and comes back with empty caches. */
+    /** A node absent this long has been removed from the cluster and returns with empty caches. */
     private static final Duration KEPT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPurges.class);
@@ -50,17 +50,17 @@ public final class ClusterPurges implements PurgeDesk {
                 .scheduleWithFixedDelay(LOOK_EVERY, LOOK_EVERY, () -> forgetOld(system), system.executionContext());
     }
 
-    /** Before the node joins. */
+    /** Call before the node joins. */
     public static ClusterPurges start(ActorSystem<?> system, Caches caches) {
         return new ClusterPurges(system, caches);
     }
 
-    /** This node was away, and may have missed some. */
+    /** Resynchronizes after an absence in which purges may have been missed. */
     public void wasAway() {
         entries.wasAway();
     }
 
-    /** Whoever asks whether an entry is in force is told afterwards: then the caches have been purged. */
+    /** An entry is confirmed as applied only after this returns, when the caches have been purged. */
     private void changed(Map<String, String> texts) {
         texts.forEach((id, text) -> {
             if (text.isEmpty()) {
@@ -78,7 +78,7 @@ public final class ClusterPurges implements PurgeDesk {
         });
     }
 
-    /** One node does it for all. */
+    /** Only one node performs this cleanup. */
     private void forgetOld(ActorSystem<?> system) {
         Cluster cluster = Cluster.get(system);
         if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
@@ -120,7 +120,7 @@ public final class ClusterPurges implements PurgeDesk {
         return caches.figures();
     }
 
-    /** A purge as it is kept: when, kind, value, with tabs between. */
+    /** The stored form of a purge, tab-separated: time, kind, value. */
     private record PurgeText(Instant at, Purge purge) {
         private static final int PARTS = 3;
 
@@ -128,7 +128,7 @@ public final class ClusterPurges implements PurgeDesk {
             return at.toEpochMilli() + "\t" + purge.kind() + "\t" + purge.value();
         }
 
-        /** Null when it is none that this version knows. */
+        /** Null if this version does not recognize the format. */
         static @Nullable PurgeText parse(String text) {
             String[] parts = text.split("\t", PARTS);
             try {

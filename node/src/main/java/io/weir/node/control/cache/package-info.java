@@ -1,4 +1,4 @@
-/** What is purged from the caches of all nodes. Open {@code ClusterPurges} first. */
+/** Cluster-wide cache purges and peer discovery. Start with {@code ClusterPurges}. */
 @NullMarked
 package io.weir.node.control.cache;
 

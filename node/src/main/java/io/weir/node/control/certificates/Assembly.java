@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The texts of one certificate, and what they are called in reasons. They may be one and the same text.
+ * The raw texts of one certificate, with labels for error messages. They may be the same text.
  *
- * @param ocsp empty bytes: none
+ * @param ocsp empty if none
  */
 record Assembly(Named chain, Named key, Named ocsp) {
-    /** @param content not to be modified; maybe a key */
+    /** @param content must not be modified; may be a private key */
     record Named(String what, byte[] content) {
         String text() {
             return new String(content, StandardCharsets.UTF_8);
@@ -28,7 +28,7 @@ record Assembly(Named chain, Named key, Named ocsp) {
         }
     }
 
-    /** Puts it together; what comes back may be shown to clients at {@code now}. */
+    /** Assembles the certificate and checks that it can be served at {@code now}. */
     CertificateMaterial judge(String name, Instant now) throws UnusableCertificate {
         CertificateMaterial material = assemble(name, now);
         Optional<String> problem = CertificateRules.untimely(material.chain(), now);
@@ -38,7 +38,7 @@ record Assembly(Named chain, Named key, Named ocsp) {
         return material;
     }
 
-    /** The same, but what comes back may have expired: see {@link #remark}. */
+    /** Assembles the certificate even if it has expired; see {@link #remark}. */
     CertificateMaterial assemble(String name, Instant now) throws UnusableCertificate {
         PemText certificates = PemText.read(chain.text(), chain.what());
         if (certificates.certificates().isEmpty()) {
@@ -60,7 +60,7 @@ record Assembly(Named chain, Named key, Named ocsp) {
         return ocsp.content().length == 0 ? bare : stapled(bare, now);
     }
 
-    /** A response that is too old is left away: clients would refuse what they accept without one. */
+    /** Omits a stale OCSP response, which would make clients reject an otherwise valid certificate. */
     private CertificateMaterial stapled(CertificateMaterial bare, Instant now) throws UnusableCertificate {
         OcspResponse response = OcspResponse.read(ocsp.content(), bare.leaf(), ocsp.what());
         return now.isAfter(response.until())
@@ -68,7 +68,7 @@ record Assembly(Named chain, Named key, Named ocsp) {
                 : new CertificateMaterial(bare.name(), bare.chain(), bare.key(), response.der());
     }
 
-    /** What should be looked after although the certificate is used; empty: nothing. */
+    /** A warning about a usable certificate, or empty. */
     String remark(CertificateMaterial assembled, Instant now) {
         List<String> remarks = new ArrayList<>();
         CertificateRules.untimely(assembled.chain(), now).ifPresent(remarks::add);

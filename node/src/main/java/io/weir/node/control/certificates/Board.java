@@ -14,9 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is current. A revision that is being staged must find the certificates that it brings, without an effect on those
- * that are live: where the live document has none of a name, a staged one is current. Reading takes no lock; listeners
- * are called without one.
+ * The live and staged certificates. Staged ones are visible only under names that the live configuration lacks, so
+ * staging can find them without affecting live traffic. Reads and listener calls take no lock.
  */
 final class Board {
     private final CopyOnWriteArrayList<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
@@ -36,7 +35,7 @@ final class Board {
         return live;
     }
 
-    /** The live document's first. */
+    /** The live set comes first. */
     synchronized List<Shelf> shelves() {
         List<Shelf> all = new ArrayList<>(staged);
         all.add(0, live);
@@ -78,7 +77,7 @@ final class Board {
         });
     }
 
-    /** Whether what is live is the same, or was read after the candidate was. */
+    /** Whether the live certificate is identical to the candidate or was read after it. */
     private static boolean isNoNews(Held old, Held fresh) {
         return old.declared().equals(fresh.declared())
                 && (isSame(old.material(), fresh.material()) || old.since().isAfter(fresh.since()));
@@ -94,7 +93,7 @@ final class Board {
                 && Arrays.equals(one.ocsp(), other.ocsp());
     }
 
-    /** Puts {@code after} where {@code before} is; nowhere if it is gone meanwhile. */
+    /** Replaces {@code before} with {@code after}, unless it has been removed. */
     void replace(Held before, Held after) {
         changing(Set.of(before.declared().name()), () -> {
             for (Shelf shelf : shelves()) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the admin API sees and changes of certificates. */
+/** Implements the admin API's certificate operations. */
 public final class CertificateRegister implements CertificateDesk {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateRegister.class);
 
@@ -35,7 +35,7 @@ public final class CertificateRegister implements CertificateDesk {
     private final Orders orders;
     private final Executor blocking;
 
-    /** @param blocking where certificates are judged, which takes milliseconds */
+    /** @param blocking validates certificates, which takes milliseconds */
     public CertificateRegister(NodeCertificates certificates, KeptCertificates kept, Orders orders, Executor blocking) {
         this.certificates = certificates;
         this.orders = orders;

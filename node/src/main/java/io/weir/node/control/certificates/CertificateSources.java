@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads certificates from wherever the document says. Blocks. */
+/** Loads certificates from their configured sources. Blocks. */
 final class CertificateSources {
     private static final long BOUND_SECONDS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(CertificateSources.class);
@@ -30,7 +30,7 @@ final class CertificateSources {
         this.clock = clock;
     }
 
-    /** Where the cluster keeps certificates of this source; empty: it does not. */
+    /** The cluster store for this source; empty if the cluster does not store it. */
     static Optional<Origin> origin(Certificate.Source source) {
         if (source instanceof Certificate.Source.Acme) {
             return Optional.of(Origin.ACME);
@@ -38,7 +38,7 @@ final class CertificateSources {
         return source instanceof Certificate.Source.Uploaded ? Optional.of(Origin.UPLOADED) : Optional.empty();
     }
 
-    /** @param decided one that is no longer, or not yet, valid is loaded all the same */
+    /** @param decided also accept a certificate that is expired or not yet valid */
     Held load(Certificate certificate, boolean decided) throws UnusableCertificate {
         Held held = certificate.source() instanceof Certificate.Source.Pem pem
                 ? ofFiles(certificate, pem, decided)
@@ -83,7 +83,7 @@ final class CertificateSources {
         return Held.kept(certificate, Optional.empty(), Instant.EPOCH, "");
     }
 
-    /** Without looking further than this node. */
+    /** Uses local state only. */
     Held kept(Certificate certificate, StoredCertificate stored, boolean decided) throws UnusableCertificate {
         Instant now = clock.instant();
         Assembly texts = stored.texts();
@@ -92,7 +92,7 @@ final class CertificateSources {
         return Held.kept(certificate, Optional.of(material), stored.since(), texts.remark(material, now));
     }
 
-    /** A node that has just come may not have been told yet. */
+    /** A node that just joined may not have received the certificate yet. */
     private void refresh(Origin origin, String name) throws UnusableCertificate {
         try {
             kept.refresh(origin, name).toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);
@@ -100,7 +100,7 @@ final class CertificateSources {
             Thread.currentThread().interrupt();
             throw new UnusableCertificate("the node is shutting down");
         } catch (java.util.concurrent.ExecutionException | TimeoutException | CompletionException e) {
-            // What this node has by itself decides.
+            // Fall back to the local copy.
             LOG.warn("certificate {}: other nodes did not reply whether they have a newer one", name);
         }
     }

@@ -6,24 +6,24 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ACME challenges that are open, so that every node answers them: a certificate authority asks whichever it reaches. One
- * that nobody closes ends by itself after an hour. Thread-safe, never blocks; reading takes no lock.
+ * Pending ACME challenges, served by every node because the CA may reach any of them. A challenge expires after an hour
+ * unless closed. Thread-safe, never blocks; reads take no lock.
  */
 public interface Challenges {
     /**
-     * RFC 8555 §8.3. Completes when the nodes answer {@code /.well-known/acme-challenge/TOKEN} with the key authorization:
-     * only then may the authority be told to look. What is short of {@link Reach#EVERY_NODE} should be tried all the same.
+     * RFC 8555 §8.3. Completes when the nodes serve the key authorization at {@code /.well-known/acme-challenge/TOKEN};
+     * only then may validation be requested. Try it even if the result is short of {@link Reach#EVERY_NODE}.
      *
-     * @throws IllegalStateException when the node has no cluster secret
+     * @throws IllegalStateException if the node has no cluster secret
      */
     CompletionStage<Reach> openHttp(String token, String keyAuthorization);
 
     /**
-     * RFC 8737. Completes when the nodes show the certificate, which signs itself and has the extension acmeIdentifier, to
-     * handshakes for {@code host} with ALPN {@code acme-tls/1}.
+     * RFC 8737. Completes when the nodes present the self-signed acmeIdentifier certificate in handshakes for {@code
+     * host} with ALPN {@code acme-tls/1}.
      *
      * @param host lower case
-     * @throws IllegalStateException when the node has no cluster secret
+     * @throws IllegalStateException if the node has no cluster secret
      */
     CompletionStage<Reach> openTls(String host, String certificatePem, String keyPem);
 

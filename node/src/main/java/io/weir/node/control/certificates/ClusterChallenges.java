@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The open challenges in distributed data: in memory, in one entry. */
+/** Keeps pending challenges in one non-durable distributed data entry. */
 public final class ClusterChallenges implements Challenges {
     private static final Duration MAX_DURATION = Duration.ofHours(1);
     private static final Duration TELLING = Duration.ofMillis(300);
@@ -40,7 +40,7 @@ public final class ClusterChallenges implements Challenges {
     private final ReplicatedValue<LWWMap<String, String>> value;
     private volatile Map<String, Open> open = Map.of();
 
-    /** @param certificate null for one over HTTP */
+    /** @param certificate null for an HTTP challenge */
     private record Open(Instant until, String answer, @Nullable CertificateMaterial certificate) {}
 
     private ClusterChallenges(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
@@ -51,7 +51,7 @@ public final class ClusterChallenges implements Challenges {
         this.value = new ReplicatedValue<>(system, LWWMapKey.create("weir-challenges"), LWWMap.create());
     }
 
-    /** Follows those that the nodes open. */
+    /** Subscribes to the challenges of all nodes. */
     public static ClusterChallenges start(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
         ClusterChallenges challenges = new ClusterChallenges(system, sealing, clock);
         challenges.value.follow(map -> challenges.use(map.getEntries()));
@@ -98,7 +98,7 @@ public final class ClusterChallenges implements Challenges {
         return found == null ? null : found.certificate();
     }
 
-    /** Mostly there are none, and then nothing is looked at. */
+    /** Returns at once in the usual case of no pending challenges. */
     private @Nullable Open find(String key) {
         Map<String, Open> now = open;
         Open found = now.isEmpty() ? null : now.get(key);
@@ -111,14 +111,14 @@ public final class ClusterChallenges implements Challenges {
         return update(map -> map.put(self, key, until + ":" + sealed)).thenCompose(this::told);
     }
 
-    /** A node that has a value tells those who follow it a tenth of a second later at most. */
+    /** Delays completion, because a node takes up to 100 ms to notify its subscribers. */
     private CompletionStage<Reach> told(Reach reach) {
         CompletableFuture<Reach> told = new CompletableFuture<>();
         system.scheduler().scheduleOnce(TELLING, () -> told.complete(reach), system.executionContext());
         return told;
     }
 
-    /** Ended ones go with the next change. */
+    /** Each update also removes expired challenges. */
     private CompletionStage<Reach> update(UnaryOperator<LWWMap<String, String>> change) {
         long now = clock.instant().toEpochMilli();
         return value.update(map -> {

@@ -4,7 +4,7 @@ import io.weir.node.decide.certificate.Expiry;
 import java.time.Instant;
 import org.slf4j.Logger;
 
-/** Logs each step that a certificate comes closer to its end, once. One thread at a time. */
+/** Logs each expiry warning level of a certificate once. One thread at a time. */
 public final class ExpiryLog {
     private final Logger log;
     private final String name;
@@ -17,7 +17,7 @@ public final class ExpiryLog {
         this.name = name;
     }
 
-    /** @param chainEnd see {@link Expiry#end}; another one than before is another certificate */
+    /** @param chainEnd see {@link Expiry#end}; a changed value means a new certificate */
     public void look(Instant chainEnd, Instant now) {
         look(chainEnd, Expiry.of(chainEnd, now), now);
     }

@@ -7,10 +7,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 
 /**
- * What tells one state of a file from another without reading it. Links are followed, so that a link that was swapped
- * (Kubernetes does so with a whole folder) shows as another file, and so does one that an editor put in its place.
+ * File metadata that reveals changes without reading the file. Symlinks are followed, to detect swapped links (as in
+ * Kubernetes volumes) as well as files replaced by an editor.
  *
- * @param identity the file's number on its device; empty when there is no such file
+ * @param identity the inode; empty if the file does not exist
  */
 record FileMark(String identity, long bytes, FileTime modified) {
     private static final FileMark NOWHERE = new FileMark("", 0, FileTime.fromMillis(0));

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads certificates that are texts of this machine, and tells whether their files have changed. Blocks. */
+/** Reads certificates from local secrets and detects changes to their files. Blocks. */
 final class FileSource {
     private final LocalSecrets secrets;
 
@@ -33,7 +33,7 @@ final class FileSource {
         }
     }
 
-    /** What this node needs if it is the one that orders. */
+    /** Checks that this node has the secrets it would need to place the order. */
     void require(Certificate.Source.Acme source) throws UnusableCertificate {
         if (source.trust().isPresent()) {
             Assembly.Named trust = named(source.trust().get());
@@ -46,7 +46,7 @@ final class FileSource {
         }
     }
 
-    /** How the files look now; what comes from the environment never changes. */
+    /** The current file stamps. Environment variables never change and have none. */
     Map<Path, FileMark> marks(Certificate.Source.Pem source) {
         Map<Path, FileMark> marks = new LinkedHashMap<>();
         Stream.concat(Stream.of(source.chain(), source.key()), source.ocsp().stream())

@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads files again that have changed. It asks for their looks rather than having itself told: that costs some microseconds
- * for each file and works through links, for folders that are swapped, and on file systems of other machines, where the
- * kernel tells nothing. Used by one thread.
+ * Reloads changed files. Polling costs microseconds per file and, unlike kernel notifications, works with symlinks,
+ * swapped directories and network file systems. Used by one thread.
  */
 final class FileWatch {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
@@ -30,7 +29,7 @@ final class FileWatch {
         this.clock = clock;
     }
 
-    /** Changed files that could not be used, since the start. */
+    /** Failed reloads since startup. */
     long failures() {
         return failures.get();
     }

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A certificate of a document on this node.
+ * A configured certificate as loaded on this node.
  *
- * @param material empty: ordered and not yet issued
- * @param since when it was read from files, uploaded or issued
- * @param marks the files as they were before they were read last
- * @param changing how they looked in the meantime; equal to {@code marks} when nothing is going on
- * @param problem why the newest texts are not used, or what else should be looked after; empty: nothing
+ * @param material empty if ordered but not yet issued
+ * @param since when it was read, uploaded or issued
+ * @param marks file stamps taken before the last read
+ * @param changing the latest stamps; equal to {@code marks} if unchanged
+ * @param problem why the newest texts are not used, or a warning; empty if none
  */
 record Held(
         Certificate declared,
@@ -28,21 +28,19 @@ record Held(
         changing = Map.copyOf(changing);
     }
 
-    /** Of a certificate that is not of files. */
+    /** For a certificate that is not file-based. */
     static Held kept(Certificate declared, Optional<CertificateMaterial> material, Instant since, String problem) {
         return new Held(declared, material, since, Map.of(), Map.of(), problem);
     }
 
-    /** What is to be done about the files' present looks. */
+    /** The action to take after polling the files. */
     enum Step {
         REST,
         WAIT,
         READ
     }
 
-    /**
-     * Files are written bit by bit, and chain and key one after the other: they are read when they looked the same twice.
-     */
+    /** Files are read only once two polls agree, because chain and key are not written atomically. */
     Step step(Map<Path, FileMark> now) {
         if (now.equals(marks)) {
             return Step.REST;
@@ -58,7 +56,7 @@ record Held(
         return new Held(declared, material, since, marks, changing, other);
     }
 
-    /** The texts that these marks belong to are no better: the last good ones stay. */
+    /** Records a failed reload and keeps the last valid certificate. */
     Held refused(Map<Path, FileMark> now, String reason) {
         return new Held(declared, material, since, now, now, reason);
     }

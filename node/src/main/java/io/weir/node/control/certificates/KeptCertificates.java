@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
-/** The certificates that the cluster itself keeps, sealed, on every node: uploaded ones and those that ACME issued. */
+/** Uploaded and ACME-issued certificates, stored encrypted on every node. */
 public final class KeptCertificates {
     private final Vault vault;
     private final InstantSource clock;
 
-    /** Where a kept certificate came from. Each has names of its own. */
+    /** The source of a stored certificate. Each has its own namespace. */
     public enum Origin {
         UPLOADED("uploaded"),
         ACME("acme");
@@ -30,7 +30,7 @@ public final class KeptCertificates {
             this.kind = word + "-certificate";
         }
 
-        /** As the document says it. */
+        /** The name used in the configuration. */
         String word() {
             return word;
         }
@@ -45,19 +45,19 @@ public final class KeptCertificates {
         this.clock = clock;
     }
 
-    /** Whether this node has the secret that it takes to keep one. */
+    /** Whether this node has the cluster secret required to store certificates. */
     public boolean isPossible() {
         return vault.isPossible();
     }
 
     /**
-     * Keeps a certificate in place of the one of that name; it is current on all nodes within a second if the live document
-     * has it. Completes when the nodes have it on disk.
+     * Stores or replaces a certificate. If it is in the live configuration, all nodes serve it within a second.
+     * Completes when the nodes have it on disk.
      *
      * @param chain PEM, in any order
      * @param key PEM; may be the same text
-     * @param ocsp DER; empty: none
-     * @throws UnusableCertificate when it may not be shown to clients; nothing is kept
+     * @param ocsp DER; empty if none
+     * @throws UnusableCertificate if it cannot be served; nothing is stored
      * @throws IllegalStateException unless {@link #isPossible}
      */
     public CompletionStage<Reach> keep(Origin origin, String name, String chain, String key, byte[] ocsp)
@@ -77,17 +77,17 @@ public final class KeptCertificates {
         return vault.remove(origin.id(name));
     }
 
-    /** Those that this node knows, sorted. */
+    /** The names in the local replica, sorted. */
     public Set<String> names(Origin origin) {
         return vault.names(origin.kind);
     }
 
-    /** Whether there is one that this node cannot open. */
+    /** Whether the certificate exists but this node cannot decrypt it. */
     public boolean isUnreadable(Origin origin, String name) {
         return vault.isUnreadable(origin.id(name));
     }
 
-    /** As this node has it, expired or not; empty: there is none. */
+    /** The local copy, even if expired; empty if none. */
     public Optional<CertificateMaterial> get(Origin origin, String name) throws UnusableCertificate {
         Optional<StoredCertificate> stored = stored(origin, name);
         return stored.isEmpty()
@@ -95,7 +95,7 @@ public final class KeptCertificates {
                 : Optional.of(stored.get().texts().assemble(name, clock.instant()));
     }
 
-    /** When it was kept; empty: there is none. */
+    /** When the certificate was stored; empty if there is none. */
     Optional<Instant> since(Origin origin, String name) {
         return vault.get(origin.id(name)).map(StoredCertificate::since);
     }
@@ -105,12 +105,12 @@ public final class KeptCertificates {
         return bytes.isEmpty() ? Optional.empty() : Optional.of(StoredCertificate.parse(bytes.get()));
     }
 
-    /** Asks the other nodes first: completes when {@link #get} is up to date. */
+    /** Reads from the other nodes; completes when {@link #get} is up to date. */
     public CompletionStage<Boolean> refresh(Origin origin, String name) {
         return vault.fetch(origin.id(name)).thenApply(Optional::isPresent);
     }
 
-    /** {@code listener} is told, on any thread, what was kept or forgotten. It must not block. */
+    /** Calls {@code listener} on any thread when a certificate is stored or removed. It must not block. */
     void onChange(BiConsumer<Origin, String> listener) {
         vault.onChange(id -> {
             for (Origin origin : Origin.values()) {

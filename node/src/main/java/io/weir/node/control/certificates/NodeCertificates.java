@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificates of this node: loaded when a revision is staged, and again when what they come from changes. */
+/** This node's certificates, loaded when a revision is staged and reloaded when their sources change. */
 public final class NodeCertificates implements Certificates, AutoCloseable {
-    /** A file that has changed is in use after two looks at most. */
+    /** A changed file is in use after at most two polls. */
     static final Duration LOOK = Duration.ofMillis(400);
 
     /** Every ten seconds. */
@@ -44,7 +44,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final ExpiryWatch expiry;
     private final InstantSource clock;
     private int looks;
-    /** Of a revision that the cluster has live and this node not yet. */
+    /** Certificates of a revision that is live in the cluster but not yet on this node. */
     private volatile Map<String, Held> awaited = Map.of();
 
     private final ScheduledExecutorService watching;
@@ -61,7 +61,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         this.watching = Executors.newSingleThreadScheduledExecutor(NodeCertificates::thread);
     }
 
-    /** Files, and what the cluster keeps, are watched until it is closed. */
+    /** Watches files and the cluster store until closed. */
     public static NodeCertificates start(
             LocalSecrets secrets, KeptCertificates keeping, Challenges challenges, InstantSource clock) {
         NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
@@ -93,20 +93,20 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         }
     }
 
-    /** The certificates of a revision that is being staged. Exactly one of the two is called. */
+    /** The certificates of a staged revision. Exactly one of the two methods is called. */
     public interface Staged {
-        /** They are those of the live document from now on; called before anything else of the revision is. */
+        /** Makes them live. Called before the rest of the revision is activated. */
         void activate();
 
         void discard();
     }
 
     /**
-     * Loads the certificates of {@code document}. Blocks while files are read and other nodes asked. Until the revision is
-     * live or discarded, {@link #current} has those whose names the live document does not have.
+     * Loads the certificates of {@code document}, blocking on files and other nodes. Until the revision is activated or
+     * discarded, {@link #current} returns those whose names are not in the live configuration.
      *
-     * @param decided as {@link io.weir.node.state.Stager#stage} says
-     * @throws StagingException naming the first certificate that cannot be used, and why
+     * @param decided see {@link io.weir.node.state.Stager#stage}
+     * @throws StagingException naming the first unusable certificate and the cause
      */
     public Staged stage(GatewayDocument document, boolean decided) {
         Map<String, Held> loaded = new LinkedHashMap<>();
@@ -142,7 +142,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         };
     }
 
-    /** Those of the live document, also while this node cannot use it and serves an earlier one or none. */
+    /** Certificates of the cluster's live configuration, even if this node cannot apply it. */
     Collection<Held> live() {
         Map<String, Held> all = new LinkedHashMap<>(awaited);
         for (Held used : board.live().all()) {
@@ -154,7 +154,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         return List.copyOf(all.values());
     }
 
-    /** Days until the chain of each certificate of the live document ends, by name; negative when it is over. */
+    /** Days until each live certificate's chain expires, by name; negative once expired. */
     public Map<String, Double> daysLeft() {
         Map<String, Double> days = new LinkedHashMap<>();
         for (Held held : live()) {
@@ -165,7 +165,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         return days;
     }
 
-    /** Files that changed and could not be used, since the start. */
+    /** Failed file reloads since startup. */
     public long failures() {
         return files.failures();
     }
@@ -195,7 +195,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         watching.shutdownNow();
     }
 
-    /** Takes over what the cluster keeps when it changes. Used by one thread. */
+    /** Applies changes from the cluster store. Used by one thread. */
     private static final class KeptWatch {
         private static final Logger LOG = LoggerFactory.getLogger(KeptWatch.class);
 
@@ -244,7 +244,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         }
     }
 
-    /** Warns once when a certificate comes close to its end, and stops stapling responses that are too old. Used by one thread. */
+    /** Warns once when a certificate nears expiry, and stops stapling stale OCSP responses. Used by one thread. */
     static final class ExpiryWatch {
         private static final Logger LOG = LoggerFactory.getLogger(ExpiryWatch.class);
 
@@ -273,7 +273,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             logs = next;
         }
 
-        /** Those that the cluster renews come close to their ends without anybody having to do anything. */
+        /** Automatically renewed certificates approach expiry without needing operator action. */
         private static boolean isRenewedInTime(Held held, CertificateMaterial material, Instant now) {
             return held.declared().source() instanceof Certificate.Source.Acme
                     && now.isBefore(Validity.of(material.chain()).overdue());

@@ -14,13 +14,13 @@ import org.bouncycastle.cert.ocsp.SingleResp;
 /**
  * A response that can be stapled (RFC 6960, RFC 6066 §8).
  *
- * @param der as it is sent
- * @param until when clients stop believing it
+ * @param der the wire form
+ * @param until when clients stop accepting it
  */
 record OcspResponse(byte[] der, Instant until) {
     private static final int SEQUENCE = 0x30;
 
-    /** @param text DER, or that in base64 (environments hold no bytes) */
+    /** @param text DER, raw or in base64 (environment variables cannot hold binary data) */
     static OcspResponse read(byte[] text, X509Certificate leaf, String what) throws UnusableCertificate {
         try {
             byte[] der = text.length > 0 && text[0] == SEQUENCE

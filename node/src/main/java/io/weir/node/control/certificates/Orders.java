@@ -7,11 +7,11 @@ import io.weir.node.state.CertificateMaterial;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Knows how the ordering of certificates goes. Thread-safe, never blocks. */
+/** Reports and triggers ACME orders. Thread-safe, never blocks. */
 public interface Orders {
-    /** Empty for one that is not ordered. */
+    /** Empty for a certificate that does not use ACME. */
     Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held);
 
-    /** Orders it anew. Completes when the nodes know that it is wanted. */
+    /** Requests a new order. Completes when the request is replicated. */
     CompletionStage<Reach> anew(String certificate);
 }

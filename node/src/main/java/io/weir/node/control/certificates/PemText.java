@@ -25,10 +25,10 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a PEM text holds (RFC 7468): certificates, and a key as PKCS #8, PKCS #1 or SEC 1. Text between the blocks is
- * skipped, parameters of a curve too.
+ * Parsed PEM (RFC 7468): certificates and a PKCS #8, PKCS #1 or SEC 1 key. Text between blocks and curve parameters are
+ * skipped.
  *
- * @param key null when there is none
+ * @param key null if there is none
  */
 public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey key) {
     private static final int MAX_CERTIFICATES = 20;
@@ -41,7 +41,7 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
         certificates = List.copyOf(certificates);
     }
 
-    /** @param what is called so in the reason, e.g. {@code file:certs/example.pem} */
+    /** @param what the label for error messages, e.g. {@code file:certs/example.pem} */
     public static PemText read(String text, String what) throws UnusableCertificate {
         List<X509Certificate> certificates = new ArrayList<>();
         PrivateKey key = null;

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The certificates of one document, by name. Written under the lock of {@link Board}, read without. */
+/** The certificates of one configuration, by name. Written under the {@link Board} lock, read without it. */
 final class Shelf {
     private volatile Map<String, Held> byName;
 

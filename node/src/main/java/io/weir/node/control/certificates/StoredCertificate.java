@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * A certificate as the cluster keeps it, before it is sealed.
+ * The stored form of a certificate, before encryption.
  *
  * @param chain PEM
  * @param key PEM
- * @param ocsp DER; empty: none
+ * @param ocsp DER; empty if none
  * @param since when it was uploaded or issued
  */
 record StoredCertificate(byte[] chain, byte[] key, byte[] ocsp, Instant since) {
@@ -35,14 +35,14 @@ record StoredCertificate(byte[] chain, byte[] key, byte[] ocsp, Instant since) {
         return bytes.toByteArray();
     }
 
-    /** The same as {@link #since} of what the bytes hold, without reading more; any time when they are of another form. */
+    /** Reads only {@link #since} from the stored bytes. The result is arbitrary for an unknown format. */
     static Instant since(byte[] bytes) {
         return bytes.length < 1 + Long.BYTES
                 ? Instant.EPOCH
                 : Instant.ofEpochMilli(ByteBuffer.wrap(bytes, 1, Long.BYTES).getLong());
     }
 
-    /** @throws UnusableCertificate when a later Weir wrote it in a form of its own */
+    /** @throws UnusableCertificate if a newer Weir version wrote an unknown format */
     static StoredCertificate parse(byte[] bytes) throws UnusableCertificate {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             if (in.readByte() != VERSION) {

@@ -1,6 +1,6 @@
 package io.weir.node.control.certificates;
 
-/** Why a certificate cannot be used; the message goes on after the certificate's name and shows nothing secret. */
+/** A certificate cannot be used. The message is shown after its name and contains no secrets. */
 public final class UnusableCertificate extends Exception {
     private static final long serialVersionUID = 1L;
 

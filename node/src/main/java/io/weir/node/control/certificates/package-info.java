@@ -1,6 +1,6 @@
 /**
- * The certificates of this node: read from where the document says, watched, given out by name. Sees {@code state} and
- * {@code decide}. Open {@link io.weir.node.control.certificates.NodeCertificates} first.
+ * Loads and watches this node's certificates and provides them by name. Depends on {@code state} and {@code decide}.
+ * Start with {@link io.weir.node.control.certificates.NodeCertificates}.
  */
 @NullMarked
 package io.weir.node.control.certificates;

@@ -5,19 +5,19 @@ import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Everything that a node's {@link ConfigAgent} understands. */
+/** The protocol of {@link ConfigAgent}. */
 sealed interface AgentCommand {
     /** From the writer or another agent. */
     record Wire(ConfigAgentMessage message) implements AgentCommand {}
 
-    /** Hands out a document that this node proposes, until it is withdrawn. */
+    /** Makes a configuration proposed by this node available for fetching until withdrawn. */
     record Offer(String hash, byte[] bytes) implements AgentCommand {}
 
     record Withdraw(String hash) implements AgentCommand {}
 
-    /** The work that was under way has ended. */
+    /** The background task has finished. */
     sealed interface Done extends AgentCommand {
-        /** Tells the writer, if it waits for this. */
+        /** Replies to the writer, if it is waiting. */
         default void answer(String member) {}
     }
 
@@ -51,7 +51,7 @@ sealed interface AgentCommand {
         }
     }
 
-    /** A revision that the cluster has had live is live here as well. */
+    /** This node has activated the cluster's live revision. */
     record CaughtUp(AgentWork.Held held) implements Done {}
 
     record CatchUpFailed(ConfigMark mark, String reason) implements Done {}
@@ -63,7 +63,7 @@ sealed interface AgentCommand {
         TICK
     }
 
-    /** What an agent needs to know of its surroundings. */
+    /** The agent's dependencies. */
     record Surroundings(
             String member,
             String node,

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an agent has done off its thread: fetching, reading, staging, writing. The agent starts one thing at a time, so
- * the store has one user.
+ * The agent's background tasks: fetching, parsing, staging and persisting. The agent runs one at a time, so the store
+ * has a single user.
  */
 final class AgentWork {
     private static final Logger LOG = LoggerFactory.getLogger(AgentWork.class);
@@ -54,14 +54,14 @@ final class AgentWork {
     private final RevisionReader reader = new RevisionReader();
     private volatile MemoryNeed liveNeed = MemoryNeed.NONE;
 
-    /** A revision with its document, read and staged. */
+    /** A parsed and staged revision. */
     record Held(ConfigMark mark, Configuration configuration, MemoryNeed need, Stager.Staged staged) {}
 
     AgentWork(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board) {
         this(system, store, stager, board, Runtime.getRuntime().maxMemory());
     }
 
-    /** @param heapBytes what the JVM may use */
+    /** @param heapBytes the maximum heap size */
     AgentWork(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board, long heapBytes) {
         this.heapBytes = heapBytes;
         this.system = system;
@@ -71,13 +71,13 @@ final class AgentWork {
         this.board = board;
     }
 
-    /** First phase. {@code former} is given back first: it is a candidate of a round that ended without this node. */
+    /** First phase. Starts by releasing {@code former}, the candidate of a round that ended without this node. */
     CompletionStage<Held> prepare(ConfigMark mark, ActorRef<ConfigAgentMessage> source, Optional<Held> former) {
         return fetchAndStage(mark, source, former, false)
                 .thenApplyAsync(held -> kept(held, store::keepCandidate), blocking);
     }
 
-    /** Second phase: durable, then in use. */
+    /** Second phase: persists, then activates. */
     CompletionStage<Held> commit(Held held) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -93,14 +93,14 @@ final class AgentWork {
                 .thenApplyAsync(held -> use(kept(held, store::adopt)), blocking);
     }
 
-    /** Puts what is on disk in use. */
+    /** Activates the revision stored on disk. */
     CompletionStage<Held> activateStored() {
         return CompletableFuture.supplyAsync(this::stored, blocking)
                 .thenComposeAsync(stored -> stage(stored.mark(), stored.text(), true), blocking)
                 .thenApplyAsync(this::use, blocking);
     }
 
-    /** What is kept, in relation to what is live. */
+    /** The stored revisions and their relation to the live one. */
     CompletionStage<List<ConfigDesk.Revision>> history() {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -127,7 +127,7 @@ final class AgentWork {
                 blocking);
     }
 
-    /** Reads one configuration after the other, whoever proposes it. */
+    /** Parses configurations one at a time, across all proposers. */
     ParseResult read(String text, String fileName) {
         return reader.read(text, fileName, board.live().document());
     }
@@ -197,7 +197,7 @@ final class AgentWork {
         }
     }
 
-    /** What cannot be written is not held either: its ports are given back. */
+    /** Persists a staged revision. On failure it is discarded, which releases its ports. */
     private static Held kept(Held held, Keeping keeping) {
         try {
             keeping.keep(held.mark(), held.configuration().text());
@@ -213,7 +213,7 @@ final class AgentWork {
         held.staged().activate();
         liveNeed = held.need();
         board.activated(new ConfigDesk.Live(held.mark().number(), held.mark().hash(), held.configuration()));
-        // Comparing large documents takes a while, and the cluster waits for this node.
+        // Diffing large configurations is slow, and the cluster is waiting for this node.
         blocking.execute(() -> LOG.info(
                 AppliedLog.line(before, held.mark(), held.configuration().document())));
         return held;
@@ -243,13 +243,13 @@ final class AgentWork {
         void run() throws IOException;
     }
 
-    /** The line that a node logs when it has put a revision in use. */
+    /** Formats the log line for an activated revision. */
     static final class AppliedLog {
         private static final int MAX_CHANGES = 5;
 
         private AppliedLog() {}
 
-        /** @param before what the node had live; after a start nothing, and the changes are not known */
+        /** @param before the previous live revision; none after startup, when the changes are unknown */
         static String line(ConfigDesk.Live before, ConfigMark mark, GatewayDocument document) {
             String applied = "revision " + mark.number() + " is live (by " + mark.author() + ")";
             if (before.revision() == 0) {

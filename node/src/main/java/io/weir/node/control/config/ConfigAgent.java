@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the gateway document on this node: does what the writer says, one thing after the other, and reports what is on
- * disk. It never decides about a candidate by itself. While work is under way it does not report, so that a report holds
- * until the writer's next word.
+ * Maintains this node's configuration: executes the writer's commands in order and reports what is on disk. It never
+ * decides on a candidate itself. It sends no reports while a task runs, so a report stays valid until the writer's next
+ * command.
  */
 final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     static final Duration TICK = Duration.ofMillis(300);
@@ -95,7 +95,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
             if (!working) {
                 obey(word);
             } else if (!(word instanceof ConfigAgentMessage.CatchUp || word instanceof ConfigAgentMessage.Current)) {
-                // The last word of a round holds; advice comes again after the next report.
+                // The latest command of a round wins; advice is resent after the next report.
                 next = Optional.of(word);
             }
         }
@@ -245,11 +245,11 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private static String reason(@Nullable Throwable error) {
         Throwable cause = cause(error);
         String reason = cause == null ? "unknown" : String.valueOf(cause.getMessage());
-        // It travels to the writer, in one message; a document can have many mistakes.
+        // The reason must fit in one message, and a configuration can have many errors.
         return reason.length() <= MAX_REASON ? reason : reason.substring(0, MAX_REASON) + " ...";
     }
 
-    /** When something that failed is tried again: after a second, then after twice as long each time, up to half a minute. */
+    /** Exponential retry backoff from 1 s to 30 s. */
     static final class Backoff {
         private static final Duration FIRST = Duration.ofSeconds(1);
         private static final Duration LAST = Duration.ofSeconds(30);
@@ -258,7 +258,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         private boolean waiting;
         private long notBefore;
 
-        /** How long to wait now. */
+        /** Records a failure and returns the delay. */
         Duration failed(long nowNanos) {
             Duration now = wait;
             waiting = true;
@@ -271,7 +271,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
             return !waiting || nowNanos - notBefore >= 0;
         }
 
-        /** It went well. */
+        /** Resets after a success. */
         void end() {
             wait = FIRST;
             waiting = false;

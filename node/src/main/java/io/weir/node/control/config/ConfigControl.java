@@ -46,9 +46,9 @@ import org.apache.pekko.cluster.typed.Subscribe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part in keeping one gateway document in the whole cluster: its agent, and the way to the writer. */
+/** This node's part in replicating the configuration: its agent and its proxy to the writer. */
 public final class ConfigControl implements ConfigDesk {
-    /** So long a change may take until it is decided. Whoever proposed it is told {@link #LAST_WORD} later at the latest. */
+    /** Time allowed to decide a change. The proposer gets a reply at most {@link #LAST_WORD} later. */
     private static final Duration PATIENCE = Duration.ofSeconds(4);
 
     private static final Duration PATIENCE_PER_MEBIBYTE = Duration.ofSeconds(2);
@@ -85,11 +85,11 @@ public final class ConfigControl implements ConfigDesk {
             AgentWork work) {}
 
     /**
-     * Starts the agent, and the writer if this is the member that runs it. Blocks while it reads the disk.
+     * Starts the agent, and the writer if this member hosts it. Blocks on disk reads.
      *
-     * @param dataDir revisions are kept in its folder {@code config}
-     * @param initial proposed when the cluster turns out to have no document
-     * @throws IOException if what is on disk cannot be read or is damaged; the message says what to do
+     * @param dataDir revisions are stored in its {@code config} directory
+     * @param initial proposed if the cluster has no configuration
+     * @throws IOException with a remedy, if stored data is unreadable or corrupt
      */
     public static ConfigControl start(
             ActorSystem<?> system, String nodeName, Path dataDir, Stager stager, Optional<Configuration> initial)
@@ -186,7 +186,7 @@ public final class ConfigControl implements ConfigDesk {
                 });
     }
 
-    /** The text that all members can read: those of earlier releases read nothing but JSON. */
+    /** The text in a format all members can parse. Earlier releases read only JSON. */
     private String text(Configuration configuration) {
         for (Member member : Cluster.get(system).state().getMembers()) {
             if (!member.hasRole(ConfigAgentMessage.READS_YAML)) {
@@ -196,14 +196,14 @@ public final class ConfigControl implements ConfigDesk {
         return configuration.text();
     }
 
-    /** Nodes have to read, compile and store it. */
+    /** The timeout grows with size, because nodes must parse, compile and store the configuration. */
     private static Duration patience(String text, GatewayDocument document) {
         return PATIENCE.plus(PATIENCE_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
                 .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
                         document.certificates().size()));
     }
 
-    /** What does not change from one try to the next. */
+    /** The parts of a proposal that stay the same across retries. */
     private record Proposal(String hash, boolean dryRun, boolean initial, String author, long untilNanos) {
         long leftMillis() {
             return Math.max(1, (untilNanos - System.nanoTime()) / 1_000_000);
@@ -211,9 +211,9 @@ public final class ConfigControl implements ConfigDesk {
     }
 
     /**
-     * A change is always made from the revision that it is based on: one that is found late, by another writer, changes nothing.
+     * A proposal always names its base revision, so a late duplicate at another writer changes nothing.
      *
-     * @param rebases where another change came first, this one is made from that: it replaces whatever is live
+     * @param rebases if another change wins, retry on top of it, replacing whatever is live
      */
     private CompletionStage<Decided> decide(Proposal proposal, long base, boolean rebases) {
         return ask(proposal, base).thenCompose(decided -> {
@@ -222,7 +222,7 @@ public final class ConfigControl implements ConfigDesk {
         });
     }
 
-    /** Repeats the proposal until it is answered: a writer may die with it. Writers know those they have seen. */
+    /** Resends the proposal until there is a reply, since the writer may die. Writers ignore duplicates. */
     private CompletionStage<Decided> ask(Proposal proposal, long base) {
         CompletableFuture<Propose> sent = new CompletableFuture<>();
         CompletionStage<Decided> decided = AskPattern.ask(
@@ -282,7 +282,7 @@ public final class ConfigControl implements ConfigDesk {
         return asked.thenApply(ConfigWriterMessage.Revisions::byNode).exceptionally(error -> Map.of());
     }
 
-    /** Completes with whether this node has the cluster's revision live, as the writer says now. */
+    /** Checks with the writer whether this node runs the cluster's live revision. */
     public CompletionStage<Boolean> isCurrent() {
         CompletionStage<ConfigWriterMessage.Revisions> asked =
                 AskPattern.ask(writer, ConfigWriterMessage.ListRevisions::new, CONFIRM_WAIT, system.scheduler());
@@ -314,7 +314,7 @@ public final class ConfigControl implements ConfigDesk {
         return board.failure();
     }
 
-    /** Proposes the node's own document as long as the cluster has none; whoever comes first wins. */
+    /** Proposes the node's own configuration while the cluster has none. The first proposal wins. */
     private static final class InitialDocument {
         private final LiveBoard board;
         private final Optional<Configuration> document;

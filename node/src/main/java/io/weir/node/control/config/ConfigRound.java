@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One proposal on its way through the cluster: a two-phase commit as a value. Pure.
+ * The two-phase commit of one proposal, as a pure state machine.
  *
- * <p>The decision is the commit on the writer's own node (the decider), which is on disk before any other member is told
- * to commit. Until then a round can end with nothing changed; from then on it only goes forward: a member either commits
- * or is removed from the cluster.
+ * <p>The commit point is the commit on the writer's node (the decider), which is on disk before any other member
+ * commits. Before it, the round can abort with no change. After it, every member either commits or is removed from the
+ * cluster.
  *
- * @param waiting members whose answer in this phase is missing, with their names
- * @param members all members that take part, with their names
+ * @param waiting members yet to reply in this phase, with their names
+ * @param members all participants, with their names
  */
 record ConfigRound(
         Phase phase,
@@ -32,7 +32,7 @@ record ConfigRound(
         ENDED
     }
 
-    /** What the writer does next. */
+    /** An effect for the writer to perform. */
     sealed interface Action {
         record Prepare(List<String> members) implements Action {}
 
@@ -43,7 +43,7 @@ record ConfigRound(
         record Answer(Decided decided) implements Action {}
     }
 
-    /** The round after an event, and what follows from it. */
+    /** The new state and the actions that result from an event. */
     record Step(ConfigRound round, List<Action> actions) {}
 
     /** @param members must contain the decider */
@@ -102,7 +102,7 @@ record ConfigRound(
                 : stay();
     }
 
-    /** Members that are to commit and have not answered. */
+    /** Whether the member must commit and has not confirmed it. */
     boolean owesCommit(String member) {
         return waiting.containsKey(member)
                 && (phase == Phase.COMMITTING || phase == Phase.DECIDING && member.equals(decider));

@@ -22,9 +22,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The cluster's one writer of the gateway document. Begins by hearing what every member has ({@link Recovery}), then
- * takes one proposal after the other through a {@link ConfigRound}, and tells members between rounds whether they are
- * up to date.
+ * The cluster's single configuration writer. It first collects every member's state ({@link Recovery}), then runs
+ * proposals one at a time through a {@link ConfigRound}. Between rounds it informs members whether they are up to date.
  */
 final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     static final Duration TICK = Duration.ofMillis(200);
@@ -39,10 +38,10 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     private final long begun = System.nanoTime();
     private long rounds;
     private Optional<ConfigRound> running = Optional.empty();
-    /** Until then all have to have staged it. */
+    /** Deadline for all members to stage the candidate. */
     private long roundEnds;
 
-    /** @param hashes of revisions that led to this node's live one */
+    /** @param hashes of the ancestors of this node's live revision */
     ConfigWriter(ActorContext<WriterCommand> context, WriterView view, LongFunction<String> hashes) {
         super(context);
         this.ledger = new Ledger(hashes);
@@ -116,7 +115,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         }
     }
 
-    /** A commit or its answer was lost. */
+    /** Resends a commit if it or its reply was lost. */
     private void remind(ConfigRound round, Report report) {
         if (!round.owesCommit(report.member())) {
             return;
@@ -158,7 +157,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         }
     }
 
-    /** Why a round cannot begin now, nor soon. */
+    /** The reason, if any, why a round cannot start now or soon. */
     private Optional<Decided> hindrance(Waiting waiting) {
         boolean late = System.nanoTime() - waiting.sinceNanos() > STAGE_NANOS;
         for (Map.Entry<String, String> member : view.members().entrySet()) {
@@ -218,7 +217,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         }
     }
 
-    /** Looks at the members and at the clock. */
+    /** Checks membership and deadlines. */
     private void look() {
         view.refresh();
         ledger.keepOnly(view.members().keySet());

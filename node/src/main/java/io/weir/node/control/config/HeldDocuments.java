@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The documents that a node hands out in parts: the live one, and those it proposes. Belongs to one agent. */
+/** Serves the live and proposed configurations to other nodes in chunks. Owned by one agent. */
 final class HeldDocuments {
     private final Map<String, Offered> offers = new HashMap<>();
     private String liveHash;
     private byte[] live;
 
-    /** @param times how often it is offered: a dry run and the change itself may be under way at once */
+    /** @param times a reference count: a dry run and the real change may run concurrently */
     private record Offered(byte[] bytes, int times) {}
 
     HeldDocuments(String liveHash, String text) {

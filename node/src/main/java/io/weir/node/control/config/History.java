@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Tells which of a node's revisions have led to the live one. Pure. */
+/** Determines which of a node's revisions are ancestors of the live one. Pure. */
 final class History {
     private History() {}
 
-    /** @param kept by their ids; the newest first in what is answered */
+    /**
+     * Returns the revisions newest first.
+     *
+     * @param kept the stored revisions by id
+     */
     static List<Revision> of(Map<String, ConfigMark> kept, ConfigMark live) {
         Set<ConfigMark> led = new HashSet<>();
         Set<Long> numbers = new HashSet<>();

@@ -18,16 +18,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What the writer knows of revisions: which is live, which numbers are taken, and what each member has on disk. Belongs
- * to one writer and its thread.
- */
+/** The writer's record of the live revision, the used numbers and each member's stored state. Confined to one writer. */
 final class Ledger {
     private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
 
     private final LongFunction<String> hashes;
     private final Map<String, Report> reports = new HashMap<>();
-    /** What members had live that contradicts this history. */
+    /** Members' live revisions that conflict with this history. */
     private final Set<ConfigMark> reported = new HashSet<>();
 
     private boolean recovered;
@@ -36,7 +33,7 @@ final class Ledger {
     private long highest;
     private long lastNumber;
 
-    /** @param hashes of revisions that led to what is live, by number; empty: not known */
+    /** @param hashes of the live revision's ancestors, by number; empty if unknown */
     Ledger(LongFunction<String> hashes) {
         this.hashes = hashes;
     }
@@ -45,7 +42,7 @@ final class Ledger {
         reports.put(report.member(), report);
     }
 
-    /** Keeps only what members of the cluster have reported. */
+    /** Drops reports from nodes that are no longer members. */
     void keepOnly(Collection<String> members) {
         reports.keySet().removeIf(member -> !members.contains(member));
     }
@@ -77,7 +74,7 @@ final class Ledger {
         return recovered;
     }
 
-    /** Begins with the best of what members have reported. */
+    /** Starts from the highest revision that members reported. */
     void recover() {
         recovered = true;
         live = Recovery.live(reports.values());
@@ -93,13 +90,13 @@ final class Ledger {
         return new ConfigMark(lastNumber, propose.hash(), live.number(), live.hash(), atMillis, propose.author());
     }
 
-    /** @param initial it is only what a node was started with, which contradicts no other revision */
+    /** @param initial whether it is a node's startup configuration, which conflicts with no other revision */
     void accepted(ConfigMark mark, boolean initial) {
         live = mark;
         fresh = fresh && initial;
     }
 
-    /** What to tell a member between rounds; empty when nobody could hand it the document now. */
+    /** The command for a member between rounds; empty if no reachable node can supply the configuration. */
     Optional<ConfigAgentMessage> advise(Report report, long epoch, Predicate<String> reachable) {
         if (ofAnotherWriter(report)) {
             highest = Math.max(highest, Recovery.highest(report));
@@ -137,7 +134,7 @@ final class Ledger {
                 : new ConfigAgentMessage.Abort(epoch, ofAnotherWriter(report));
     }
 
-    /** The candidate may have been live on a member that is gone; what this writer gave up never was. */
+    /** Another writer's candidate may have been live on a departed member; one that this writer aborted never was. */
     private boolean ofAnotherWriter(Report report) {
         return report.candidate() == 0 || report.candidate() > lastNumber;
     }
@@ -150,19 +147,20 @@ final class Ledger {
     }
 
     /**
-     * What a writer makes of what members have on disk. Pure.
+     * Derives the cluster's state from what members have on disk. Pure.
      *
-     * <p>An acknowledged revision is on the disk of every member, so whoever reports knows it or a later one: the highest
-     * wins. A candidate is never decided by its holders: it is live somewhere, or it is given up and its number burnt.
+     * <p>An acknowledged revision is on every member's disk, so each reports it or a later one, and the highest wins.
+     * Holders never decide on a candidate: either it is live somewhere, or it is aborted and its number is never
+     * reused.
      */
     static final class Recovery {
-        /** What a member is to do. */
+        /** How to reconcile a member. */
         enum Advice {
-            /** It has what is live. */
+            /** It has the live revision. */
             KEEP,
             /** It has an older revision, or none. */
             CATCH_UP,
-            /** It has a revision that follows what is live: decided, but its writer died; now the cluster takes it. */
+            /** It has a newer revision, decided by a writer that then died. The cluster adopts it. */
             ADOPT,
             /** Its revision belongs to another history; it takes the cluster's. */
             CONFLICT
@@ -178,7 +176,7 @@ final class Ledger {
                     .orElse(ConfigMark.NONE);
         }
 
-        /** No new revision gets this number or a lower one. */
+        /** New revisions get numbers above this one. */
         static long highest(Collection<Report> reports) {
             return reports.stream().mapToLong(Recovery::highest).max().orElse(0);
         }
@@ -188,8 +186,8 @@ final class Ledger {
         }
 
         /**
-         * @param fresh the writer has acknowledged nothing since it began, so a higher revision contradicts nobody
-         * @param led the hash of the revision with the reported number that led to what is live; empty: not known
+         * @param fresh the writer has acknowledged nothing yet, so a higher revision cannot conflict
+         * @param led hash of the live revision's ancestor with the reported number; empty if unknown
          */
         static Advice advise(ConfigMark live, boolean fresh, ConfigMark reported, String led) {
             if (reported.same(live)) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What this node has live, for all threads. The agent alone writes it. */
+/** This node's live configuration. Readable from any thread, written only by the agent. */
 final class LiveBoard {
     private volatile ConfigDesk.Live live = new ConfigDesk.Live(0, "", Configuration.EMPTY);
     private final Map<Long, String> hashes = new ConcurrentHashMap<>();
@@ -16,7 +16,7 @@ final class LiveBoard {
     private volatile boolean awaitsInitial;
     private volatile String failure = "";
 
-    /** @param awaitsInitial the node brings a document for a cluster that has none */
+    /** @param awaitsInitial the node has a configuration to propose if the cluster has none */
     LiveBoard(boolean awaitsInitial) {
         this.awaitsInitial = awaitsInitial;
     }
@@ -31,7 +31,7 @@ final class LiveBoard {
         led(next.revision(), next.hash());
     }
 
-    /** What this node proposes need not be read again when it is staged here. */
+    /** Caches a local proposal, so that staging it here needs no second parse. */
     void propose(String hash, GatewayDocument document) {
         proposed.put(hash, document);
     }
@@ -44,7 +44,7 @@ final class LiveBoard {
         return Optional.ofNullable(proposed.get(hash));
     }
 
-    /** A revision of this node that led to its live one, or is that. */
+    /** Records the live revision or one of its ancestors. */
     void led(long revision, String hash) {
         hashes.put(revision, hash);
     }
@@ -58,20 +58,20 @@ final class LiveBoard {
         caughtUp = true;
     }
 
-    /** The initial document is not going to be live: the cluster refused it. */
+    /** The cluster rejected the initial configuration. */
     void initialRefused(String reason) {
         awaitsInitial = false;
         failure = reason;
     }
 
-    /** @return whether this is news */
+    /** @return whether the reason changed */
     boolean failed(String reason) {
         boolean known = reason.equals(failure);
         failure = reason;
         return !known;
     }
 
-    /** Why the node cannot use what the cluster has live; empty: nothing is known against it. */
+    /** Why this node cannot apply the cluster's live revision; empty if there is no known failure. */
     String failure() {
         return failure;
     }

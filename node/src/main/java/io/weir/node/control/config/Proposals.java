@@ -13,27 +13,27 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Proposals that wait for their turn, the one whose turn it is, and those that were answered lately: proposers repeat
- * themselves, for the case that a writer died. Belongs to one writer and its thread.
+ * Queued, running and recently completed proposals. Completed ones are kept to detect duplicates, since proposers
+ * resend in case the writer died. Confined to one writer.
  */
 final class Proposals {
     static final int MAX_QUEUED = 16;
 
-    /** In place of the revision before: nobody knows whether the change was made. */
+    /** Used as the previous revision when it is unknown whether the change was applied. */
     static final long UNKNOWN = -1;
 
     private static final int MAX_REMEMBERED = 64;
 
-    /** Of nodes of release 0.1.0, which wait for a minute. */
+    /** For nodes of release 0.1.0, which send no timeout and wait for a minute. */
     private static final long UNTOLD_PATIENCE_NANOS = 50_000_000_000L;
 
     private final Queue<Waiting> queue = new ArrayDeque<>();
     private final Set<Asker> answered = new LinkedHashSet<>();
     private Optional<Propose> underWay = Optional.empty();
 
-    /** @param sinceNanos when this writer first heard it */
+    /** @param sinceNanos when this writer first received it */
     record Waiting(Propose propose, long sinceNanos) {
-        /** When nobody waits for it any more. */
+        /** When the proposer stops waiting. */
         long endNanos() {
             long patience = propose.patienceMillis();
             return sinceNanos + (patience > 0 ? patience * 1_000_000 : UNTOLD_PATIENCE_NANOS);
@@ -41,8 +41,8 @@ final class Proposals {
     }
 
     /**
-     * Whose proposal it is. A node that starts again gives its replies the same addresses as before: only the source, an actor with an
-     * identity of its own, tells them apart.
+     * Identifies a proposer. A restarted node reuses its reply addresses, so the source actor's identity is needed to
+     * distinguish them.
      */
     private record Asker(ActorRef<Decided> replyTo, ActorRef<ConfigAgentMessage> source) {
         static Asker of(Propose propose) {
@@ -50,7 +50,7 @@ final class Proposals {
         }
     }
 
-    /** Queues it, or answers that there are too many; nothing if it is a repetition. */
+    /** Queues the proposal, or rejects it if the queue is full. Ignores duplicates. */
     void add(Propose propose, long nowNanos, ConfigMark live) {
         if (isKnown(propose)) {
             return;
@@ -69,12 +69,12 @@ final class Proposals {
                 || queue.stream().anyMatch(it -> Asker.of(it.propose()).equals(asker));
     }
 
-    /** Whose turn is next. */
+    /** The head of the queue. */
     Optional<Waiting> first() {
         return Optional.ofNullable(queue.peek());
     }
 
-    /** The first one is under way. */
+    /** Dequeues the first proposal and marks it as running. */
     Propose begin() {
         Propose first = queue.remove().propose();
         underWay = Optional.of(first);
@@ -102,18 +102,18 @@ final class Proposals {
         propose.replyTo().tell(decided);
     }
 
-    /** The answer that follows from what is live alone, or empty: then it needs a round. */
+    /** The reply, if the live revision alone determines it; empty if a round is needed. */
     static Optional<Decided> withoutRound(Propose propose, ConfigMark live) {
         boolean matches = propose.ifMatch() < 0 || propose.ifMatch() == live.number();
         boolean same = propose.hash().equals(live.hash());
         if (same && (matches || propose.ifMatch() == live.base())) {
-            // Made from the revision before, and already live: a writer died after it had decided just this.
+            // Based on the previous revision and already live: a writer died just after deciding it.
             long base = matches ? live.number() : live.base();
             return Optional.of(new Decided(Verdict.ACCEPTED, live.number(), base, "", ""));
         } else if (matches) {
             return Optional.empty();
         } else if (propose.repeated()) {
-            // Stale would promise that it was never live, but a writer that died may have decided it.
+            // A stale reply would imply that it was never live, but a dead writer may have decided it.
             String reason = "the node that writes the configuration was lost with this change";
             return Optional.of(new Decided(Verdict.UNAVAILABLE, live.number(), UNKNOWN, "", reason));
         }

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Revisions on disk: {@code state} says which is live and which is a candidate, {@code revision-N} holds a mark and its
- * document. A revision whose number another history of the cluster has given as well becomes {@code apart-N-HASH}. Every file
- * begins with the SHA-256 of its rest, is synced, and appears by renaming. Blocks; only reading is for any thread.
+ * Revisions on disk. {@code state} names the live and candidate revisions; {@code revision-N} holds a mark and its
+ * configuration. A revision whose number was also used by a divergent history becomes {@code apart-N-HASH}. Each file
+ * starts with the SHA-256 of the rest, and is synced and then renamed into place. Blocks; only reads are thread-safe.
  */
 final class RevisionStore {
     /** Older revisions are deleted. */
@@ -45,8 +45,8 @@ final class RevisionStore {
     private State state;
 
     /**
-     * @param candidate 0: none
-     * @param highest the highest number that is not to be given again
+     * @param candidate 0 if none
+     * @param highest the highest number that must not be reused
      */
     record State(long live, long candidate, long highest) {}
 
@@ -58,7 +58,7 @@ final class RevisionStore {
         this.state = state;
     }
 
-    /** @throws IOException also when a file is damaged: it says which, and what to do */
+    /** @throws IOException also for a corrupt file, naming it and the remedy */
     static RevisionStore open(Path directory) throws IOException {
         Files.createDirectories(directory);
         Path file = directory.resolve("state");
@@ -80,7 +80,7 @@ final class RevisionStore {
         return read(file(number));
     }
 
-    /** What {@link #kept} has told by this id; empty: nothing. */
+    /** Reads a revision by its id from {@link #kept}; empty if there is none. */
     Optional<Stored> read(String id) throws IOException {
         if (!ID.matcher(id).matches()) {
             return Optional.empty();
@@ -89,7 +89,7 @@ final class RevisionStore {
         return Files.exists(file) ? Optional.of(read(file)) : Optional.empty();
     }
 
-    /** Revisions that are here and were live, by their ids. */
+    /** The stored revisions that were once live, by id. */
     Map<String, ConfigMark> kept() throws IOException {
         Map<String, ConfigMark> kept = new TreeMap<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{revision,apart}-*")) {
@@ -103,7 +103,7 @@ final class RevisionStore {
         return kept;
     }
 
-    /** An earlier revision; empty: it is damaged, which harms only the live one. */
+    /** Reads an earlier revision; empty if corrupt, which is fatal only for the live one. */
     private static Optional<Stored> readWhole(Path file) {
         try {
             return Optional.of(read(file));
@@ -120,7 +120,7 @@ final class RevisionStore {
         return new Stored(mark, text.substring(end + 1));
     }
 
-    /** Keeps a revision that is staged but undecided, instead of any other. */
+    /** Stores a staged, undecided revision, replacing any other candidate. */
     void keepCandidate(ConfigMark mark, String text) throws IOException {
         discard(false);
         setApart(mark);
@@ -128,18 +128,18 @@ final class RevisionStore {
         save(new State(state.live(), mark.number(), state.highest()));
     }
 
-    /** From here on the candidate is what this node has. */
+    /** Makes the candidate this node's live revision. */
     void commit(long number) throws IOException {
         save(new State(number, 0, Math.max(state.highest(), number)));
         try {
             deleteOld();
         } catch (IOException e) {
-            // The revision is durable: a commit that says otherwise would be worse than a file too many.
+            // The revision is already durable, so a failed cleanup must not fail the commit.
             LOG.warn("Old revisions could not be deleted: {}", e.toString());
         }
     }
 
-    /** Has a decided revision at once, instead of what is live and of any candidate. */
+    /** Stores a decided revision in one step, replacing the live one and any candidate. */
     void adopt(ConfigMark mark, String text) throws IOException {
         discard(false);
         setApart(mark);
@@ -147,7 +147,7 @@ final class RevisionStore {
         commit(mark.number());
     }
 
-    /** What was acknowledged here under this number, in a history that the cluster does not have, can still be asked for. */
+    /** Keeps a revision retrievable that was acknowledged under this number in a divergent history. */
     private void setApart(ConfigMark next) throws IOException {
         Path file = file(next.number());
         Optional<Stored> stored = Files.exists(file) ? readWhole(file) : Optional.empty();
@@ -159,7 +159,7 @@ final class RevisionStore {
         }
     }
 
-    /** @param burn its number is not to be given again */
+    /** @param burn whether its number must never be reused */
     void discard(boolean burn) throws IOException {
         long candidate = state.candidate();
         if (candidate != 0) {
@@ -170,7 +170,7 @@ final class RevisionStore {
         }
     }
 
-    /** No number up to this one is given to a new revision. */
+    /** Prevents reuse of all numbers up to this one. */
     void burn(long highest) throws IOException {
         save(new State(state.live(), state.candidate(), Math.max(state.highest(), highest)));
     }

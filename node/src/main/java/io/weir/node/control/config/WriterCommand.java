@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import io.weir.protocol.cluster.ConfigWriterMessage;
 
-/** Everything that the {@link ConfigWriter} understands. */
+/** The protocol of {@link ConfigWriter}. */
 sealed interface WriterCommand {
     /** From an agent or a proposer. */
     record Wire(ConfigWriterMessage message) implements WriterCommand {}
@@ -10,7 +10,7 @@ sealed interface WriterCommand {
     /** From this node. */
     enum Own implements WriterCommand {
         MEMBERS_CHANGED,
-        /** Time to look at deadlines. */
+        /** Triggers a deadline check. */
         TICK
     }
 }

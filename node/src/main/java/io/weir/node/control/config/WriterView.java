@@ -10,7 +10,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 
-/** The cluster as the writer sees it: who must have each revision, and who can be reached. */
+/** The writer's view of the cluster: which members must have each revision, and which are reachable. */
 final class WriterView {
     private static final String NAME_ROLE = "name:";
 
@@ -19,7 +19,7 @@ final class WriterView {
     private Map<String, String> members = Map.of();
     private Set<String> unreachable = Set.of();
 
-    /** @param restarts rises whenever the writer starts again on this node */
+    /** @param restarts incremented each time the writer restarts on this node */
     WriterView(Cluster cluster, long restarts) {
         this.cluster = cluster;
         this.restarts = restarts;
@@ -46,7 +46,7 @@ final class WriterView {
         return cluster.selfMember().upNumber() != Integer.MAX_VALUE;
     }
 
-    /** The writer always runs on the oldest member, and members' ages never repeat: so a later writer's is higher. */
+    /** Higher for each later writer, because the writer runs on the oldest member and up-numbers never repeat. */
     long epoch() {
         return ((long) cluster.selfMember().upNumber() << 20) + restarts;
     }

@@ -1,6 +1,4 @@
-/**
- * The revisioned document: one writer, every node stages, then activates; durable.
- */
+/** Durable, revisioned configuration: a single writer has every node stage a revision and then activate it. */
 @NullMarked
 package io.weir.node.control.config;
 

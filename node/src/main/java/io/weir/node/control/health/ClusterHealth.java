@@ -26,7 +26,7 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
-/** The health of all endpoints as this cluster sees it: the monitor of this node and what it has found. */
+/** Cluster-wide endpoint health: starts this node's monitor and exposes its results. */
 public final class ClusterHealth implements HealthDesk {
     static final ServiceKey<HealthMessage> MONITORS = ServiceKey.create(HealthMessage.class, "weir-health");
 
@@ -42,9 +42,9 @@ public final class ClusterHealth implements HealthDesk {
     }
 
     /**
-     * Starts watching; call it once the node has joined.
+     * Starts monitoring; call once the node has joined.
      *
-     * @param returning told of an endpoint that had lost its clients, before it gets any again
+     * @param returning called before an endpoint that had lost its clients receives traffic again
      */
     public static ClusterHealth start(
             ActorSystem<?> system,

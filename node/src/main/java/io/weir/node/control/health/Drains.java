@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 
-/** Which endpoints operators drain: durable distributed data, written to all members before the operator is answered. */
+/** Endpoints drained by operators. Durable distributed data, written to all members before the operator gets a response. */
 final class Drains {
     private final ReplicatedValue<LWWMap<String, Boolean>> value;
 
@@ -20,7 +20,7 @@ final class Drains {
         value = new ReplicatedValue<>(system, LWWMapKey.create("durable-drains"), LWWMap.create());
     }
 
-    /** @param listener told of every change, on any thread */
+    /** @param listener called on every change, on any thread */
     static Drains start(ActorSystem<?> system, Consumer<Set<String>> listener) {
         Drains drains = new Drains(system);
         drains.value.follow(all -> listener.accept(all.getEntries().entrySet().stream()
@@ -30,7 +30,7 @@ final class Drains {
         return drains;
     }
 
-    /** Completes when the members know, or when it is known which of them do not; they learn it when they can be reached. */
+    /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */
     CompletionStage<Spread> set(String key, Drain drain) {
         boolean drains = drain != Drain.NO;
         boolean moves = drain == Drain.SESSIONS_MOVE;

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Logs when an endpoint stops to take traffic, why and who observed it, and when it takes traffic again. One thread. */
+/** Logs when an endpoint goes down, with cause and observers, and when it recovers. Used by one thread. */
 final class EndpointLog {
     private static final long SECOND = 1_000_000_000L;
 

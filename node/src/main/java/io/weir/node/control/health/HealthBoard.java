@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The monitor's last results, for whoever asks from another thread. Written by the monitor only. */
+/** The monitor's latest results. Readable from any thread, written only by the monitor. */
 final class HealthBoard {
-    /** Of {@code UniqueAddress(pekko://weir@10.0.0.1:7400,123)}. */
+    /** Extracts the address from {@code UniqueAddress(pekko://weir@10.0.0.1:7400,123)}. */
     private static final Pattern ADDRESS = Pattern.compile("^.*@([^,]*),.*$");
 
     private volatile Judged judged = new Judged(Snapshot.EMPTY, Map.of(), Set.of(), ViewHash.of(Map.of()));
@@ -89,7 +89,7 @@ final class HealthBoard {
                 names);
     }
 
-    /** The name of a member; of one that has not sent it yet, its address. */
+    /** The member's name, or its address if it has not sent one yet. */
     String nameOf(String member) {
         NodeLoad load = loadByNode.get(member);
         return load == null ? ADDRESS.matcher(member).replaceFirst("$1") : load.name();

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.ClusterEvent;
 
-/** Everything the health monitor understands. */
+/** The protocol of the health monitor. */
 sealed interface HealthCommand {
     /** From another node. */
     record Wire(HealthMessage message) implements HealthCommand {}
@@ -23,22 +23,22 @@ sealed interface HealthCommand {
 
     record SnapshotActivated(Snapshot snapshot) implements HealthCommand {}
 
-    /** What traffic showed since the last tick. */
+    /** Passive observations since the last tick. */
     record Observed(List<EndpointObservation> observations) implements HealthCommand {}
 
-    /** Traffic failed so often in a row that the endpoint is to be ejected. */
+    /** The endpoint reached the consecutive-failure threshold for ejection. */
     record Failing(EndpointStatus endpoint) implements HealthCommand {}
 
     record ProbeEnded(String key, Probes.Result result) implements HealthCommand {}
 
     record DrainsChanged(Set<String> drained) implements HealthCommand {}
 
-    /** Sent to itself when something changed: what came at once is looked at once. */
+    /** Sent to self after a change, so that a burst of changes is evaluated once. */
     enum Changed implements HealthCommand {
         CHANGED
     }
 
-    /** Several times a second: probes that are due, ejections that end, gossip of load. */
+    /** Fires several times a second to start due probes, end ejections and gossip load. */
     enum Tick implements HealthCommand {
         TICK
     }

@@ -33,16 +33,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node's part in judging endpoints: probes those it is chosen for, tells the others what it observed (at once when
- * it changes, and again every second for those that missed it), and applies the verdict that follows from what all have
- * told. It decides nothing itself: {@link HealthView} does.
+ * One node's health monitor. Probes its assigned endpoints, broadcasts its observations (on change, and every second in
+ * case of loss), and applies the status that {@link HealthView} derives from all nodes' reports.
  */
 final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
     static final Duration TICK = Duration.ofMillis(100);
 
-    /** In-flight counts go out every second tick, as the design says: 200 ms. */
+    /** In-flight counts are sent every second tick (200 ms). */
     private static final int LOAD_EVERY_TICKS = 2;
 
     private static final int REPEAT_EVERY_TICKS = 10;
@@ -77,7 +76,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         this.self =
                 Cluster.get(context.getSystem()).selfMember().uniqueAddress().toString();
         this.live = liveMembers();
-        // A restarted process must not be taken for its former self: versions go on rising with wall-clock time.
+        // Seed from the wall clock, so that versions keep increasing across restarts.
         this.version = System.currentTimeMillis() << 20;
     }
 
@@ -157,7 +156,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         }
     }
 
-    /** Does it, and sees to the others if it changes what this node has observed. */
+    /** Runs the step and schedules a broadcast if it changed this node's report. */
     private void changing(WatchedEndpoint endpoint, Runnable step) {
         Report before = endpoint.report();
         step.run();

@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a node has observed of many endpoints, in parts that fit into messages, and whole again. A part that is lost keeps back one
- * version only: all are sent again every second. Belongs to one monitor.
+ * Splits a node's health report into message-sized parts and reassembles them. A lost part delays only one version,
+ * since all parts are resent every second. Owned by one monitor.
  */
 final class HealthParts {
     private final Map<String, Pending> pending = new HashMap<>();
 
-    /** Parts of one node's newest version that have come so far. */
+    /** The parts received so far of a node's newest version. */
     private record Pending(long version, Map<Integer, NodeHealthPart> parts) {}
 
-    /** One part: it fits into a message whole. */
+    /** Returns a single part if the whole report fits in one message. */
     static List<NodeHealthPart> of(NodeHealth health) {
         List<List<Map.Entry<String, Report>>> parts =
                 MessageParts.of(List.copyOf(health.endpoints().entrySet()), HealthParts::textBytes);
@@ -34,7 +34,7 @@ final class HealthParts {
                 .toList();
     }
 
-    /** For nodes of release 0.1.0, which know no parts: endpoints that get no traffic come first. */
+    /** Truncates the report for release 0.1.0, which does not support parts. Unusable endpoints come first. */
     static NodeHealth cut(NodeHealth health) {
         List<Map.Entry<String, Report>> sorted = health.endpoints().entrySet().stream()
                 .sorted(Comparator.comparing(entry -> isUsable(entry.getValue())))
@@ -43,7 +43,7 @@ final class HealthParts {
                 health.node(), health.version(), endpoints(MessageParts.first(sorted, HealthParts::textBytes)));
     }
 
-    /** The busiest endpoints, as many as fit: of the others it matters least. */
+    /** Truncates the load report to the busiest endpoints, which matter most. */
     static NodeLoad cut(NodeLoad load) {
         List<Map.Entry<String, Integer>> sorted = load.inFlight().entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
@@ -70,7 +70,7 @@ final class HealthParts {
         return endpoints;
     }
 
-    /** The whole, when this was the last part that was missing. */
+    /** Returns the complete report once its last part arrives. */
     Optional<NodeHealth> add(NodeHealthPart part) {
         Pending known = pending.get(part.node());
         if (known != null && known.version > part.version()) {

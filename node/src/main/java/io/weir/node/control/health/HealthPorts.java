@@ -6,8 +6,8 @@ import io.weir.node.state.Probes;
 import java.util.function.Consumer;
 
 /**
- * What the monitor needs of its node.
+ * The monitor's dependencies.
  *
- * @param returning told of an endpoint that had lost its clients, before it gets any again
+ * @param returning called before an endpoint that had lost its clients receives traffic again
  */
 record HealthPorts(String nodeName, Probes probes, Observations observations, Consumer<EndpointStatus> returning) {}

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** What this node knows of one endpoint from its own probes and traffic. Only in the health monitor. */
+/** An endpoint's state from this node's own probes and traffic. Confined to the health monitor. */
 final class WatchedEndpoint {
     private final String key;
     private EndpointPlan plan;
@@ -46,16 +46,17 @@ final class WatchedEndpoint {
         return settings.active();
     }
 
-    /** A new revision of the document; what was learned stays. */
+    /** Applies a new configuration revision, keeping the observed state. */
     void replace(EndpointPlan newPlan, Health newSettings) {
         plan = newPlan;
         settings = newSettings;
     }
 
     /**
-     * Whether {@code self} is one of the members that probe it.
+     * Whether {@code self} is one of the endpoint's probers.
      *
-     * @param live another set whenever the members change: with ten thousand endpoints it takes a while to choose
+     * @param live a new instance whenever membership changes; the result is cached by identity, because selection is
+     *     slow for ten thousand endpoints
      */
     @SuppressWarnings("ReferenceEquality")
     boolean isProbedBy(String self, Set<String> live, int probers) {
@@ -67,7 +68,7 @@ final class WatchedEndpoint {
         return chosen;
     }
 
-    /** Whether a probe is due, which it then counts as begun. */
+    /** Returns whether a probe is due and, if so, marks it as started. */
     boolean beginProbe(long nowNanos) {
         if (probing || nowNanos - nextProbeNanos < 0) {
             return false;
@@ -86,12 +87,12 @@ final class WatchedEndpoint {
         settings.active().ifPresent(active -> history = history.next(healthy, why, active.rise(), active.fall()));
     }
 
-    /** Whether probes have said anything yet. */
+    /** Whether probes have determined a state yet. */
     boolean isKnown() {
         return history.state() != ProbeHistory.State.UNKNOWN;
     }
 
-    /** Another member probes it now; an old opinion must not come back with us. */
+    /** Clears the history when another member takes over, so that it is not stale if probing returns here. */
     void stopProbing() {
         history = ProbeHistory.UNKNOWN;
     }

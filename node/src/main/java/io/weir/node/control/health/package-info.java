@@ -1,6 +1,4 @@
-/**
- * Who probes what, and how observations become the same verdict on every node.
- */
+/** Assigns probes to nodes and merges observations into the same health status on every node. */
 @NullMarked
 package io.weir.node.control.health;
 

@@ -8,7 +8,7 @@ import io.weir.node.state.Limiter;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 
-/** One limit on this node. Admitting takes a look-up and a compare-and-set; only {@link #await} reaches the desk. */
+/** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
 final class ClusterLimiter implements Limiter {
     private final CellTable table;
     private final WaitingRoom room;
@@ -26,7 +26,7 @@ final class ClusterLimiter implements Limiter {
         if (cell == null) {
             return Admission.WAIT;
         }
-        // The time of this very moment: a process that was paused must find its leases ended.
+        // Read the clock afresh: a paused process must find its leases expired.
         long admission = cell.admit(System.nanoTime());
         if (admission >= 0) {
             answer.set(admission, fillNanos(table.limit(), admission));
@@ -45,7 +45,7 @@ final class ClusterLimiter implements Limiter {
         callDesk.run();
     }
 
-    /** Until a bucket is full of which so much is surely left. */
+    /** Time to refill a bucket that has at least {@code left} tokens. */
     static long fillNanos(Limit limit, long left) {
         return (long) ((limit.burst() - left) * 1e9 / limit.ratePerSecond());
     }

@@ -38,8 +38,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exact limits over the cluster ({@code docs/limits.md}): leases on this node, buckets at sharded owners. All that decides is in
- * {@code decide.limit}. Thread-safe.
+ * Exact cluster-wide limits ({@code docs/limits.md}): leases on this node, buckets at sharded owners. The decision
+ * logic is in {@code decide.limit}. Thread-safe.
  */
 public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters {
     private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
@@ -72,7 +72,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                 new OwnedPartitions(),
                 new ConcurrentHashMap<>(),
                 this::pingSoon);
-        // On every node, for majorities, and not only where a partition comes to live.
+        // Majorities need a replicator on every node, not only on those that host a partition.
         DistributedData.get(system);
         this.region = ClusterSharding.get(system)
                 .init(Entity.of(TYPE, context -> LimitPartition.create(Integer.parseInt(context.getEntityId()), node))
@@ -82,7 +82,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                                 envelope -> new LimitPartitionCommand.Wire(envelope.message()))));
     }
 
-    /** Works from now on; until the node is a member, whoever waits is decided about as if the owner were missing. */
+    /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
     public static ClusterLimits start(ActorSystem<?> system) {
         ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT);
         ActorRef<DeskCommand> desk = system.systemActorOf(limits.desk(), "weir-limit-desk", Props.empty());
@@ -98,7 +98,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private Behavior<DeskCommand> desk() {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<DeskCommand> self = context.getSelf();
-            // At a path of its own that other nodes know, so that nothing has to be looked up.
+            // A well-known path, so that other nodes need no lookup.
             ActorRef<LimitDeskMessage> wire = system.systemActorOf(
                     Behaviors.receiveMessage(message -> {
                         self.tell(new DeskCommand.Wire(message));
@@ -137,15 +137,15 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     }
 
     /**
-     * A configuration is live. With the first rate limits all partitions are placed, in small steps, since the first request for each
-     * would have to wait for that. Any thread.
+     * Called when a configuration goes live. The first one with rate limits places all partitions, in small batches, so
+     * that first requests need not wait for placement. Any thread.
      */
     public void live(boolean hasLimits) {
         ActorRef<DeskCommand> known = desk;
         boolean first = !configured.getAndSet(true);
         if (hasLimits && known != null && !placing.getAndSet(true)) {
             if (first) {
-                // Afterwards the node takes traffic, and a change must not end that.
+                // Later the node is taking traffic, and a change must not make it unready.
                 placeUntilNanos = System.nanoTime() + PLACE_BOUND.toNanos();
                 placed = false;
             }
@@ -153,7 +153,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         }
     }
 
-    /** Whether requests find the owners of their limits. Stays true, and becomes true after {@link #PLACE_BOUND} in any case. */
+    /** Whether the limits have owners. Becomes true after {@link #PLACE_BOUND} at the latest, and stays true. */
     public boolean isPlaced() {
         if (!placed) {
             placed = System.nanoTime() - placeUntilNanos >= 0

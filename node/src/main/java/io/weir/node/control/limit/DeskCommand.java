@@ -2,23 +2,23 @@ package io.weir.node.control.limit;
 
 import io.weir.protocol.cluster.LimitDeskMessage;
 
-/** Everything a node's limit desk understands. */
+/** The protocol of a node's limit agent. */
 sealed interface DeskCommand {
-    /** A message from an owner or another desk. */
+    /** A message from an owner or another agent. */
     record Wire(LimitDeskMessage message) implements DeskCommand {}
 
     enum Own implements DeskCommand {
-        /** Loops have called. */
+        /** Event loops have queued work. */
         ATTEND,
-        /** Asks to repeat, waiting requests to decide. */
+        /** Resends lease requests and re-evaluates waiting requests. */
         TICK,
         PING,
-        /** An owner is new. */
+        /** A new owner has started. */
         PING_SOON,
         SWEEP,
-        /** Partitions are to be placed ahead of need. */
+        /** Places partitions before they are needed. */
         PLACE,
-        /** The node leaves: owners hear nothing more of it. */
+        /** The node is leaving and stops sending to owners. */
         REST
     }
 }

@@ -21,9 +21,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * The actor that speaks for this node: asks owners for leases, batched by partition, gives waiting requests their
- * answers, pings for the partitions that live here and answers the pings of others. It is the one thread that changes
- * the {@link NodeBook}.
+ * This node's rate limit agent. Requests leases from owners in per-partition batches, decides waiting requests, sends
+ * pings for local partitions and replies to other nodes' pings. It is the only writer of the {@link NodeBook}.
  */
 final class LimitDesk extends AbstractBehavior<DeskCommand> {
     static final Duration TICK = Duration.ofMillis(20);
@@ -38,7 +37,7 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
     private final String self;
     private boolean resting;
 
-    /** @param called set by whoever has sent {@link Own#ATTEND} */
+    /** @param called set by the sender of {@link Own#ATTEND} */
     LimitDesk(
             ActorContext<DeskCommand> context,
             NodeBook book,
@@ -78,7 +77,7 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
     }
 
     private void attend() {
-        // Before the queues are emptied: who comes later calls again.
+        // Reset before draining the queues, so that later arrivals signal again.
         called.set(false);
         long now = System.nanoTime();
         room.admitNewcomers(now);
@@ -161,14 +160,14 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
         batches.forEach((partition, batch) -> tell(partition, batch.message(self, wire)));
     }
 
-    /** A region that is to end keeps what no owner takes any more, and does not end before it has got rid of it. */
+    /** Sends nothing while leaving: a stopping region buffers undeliverable messages and waits for them. */
     private void tell(int partition, LimitMessage message) {
         if (!resting) {
             region.tell(new LimitEnvelope(partition, message));
         }
     }
 
-    /** What a node has to say to one partition now. */
+    /** The pending messages for one partition. */
     private static final class AskBatch {
         private final LimitWire.Terms terms = new LimitWire.Terms();
         private final List<LimitMessage.Ask> asks = new ArrayList<>();

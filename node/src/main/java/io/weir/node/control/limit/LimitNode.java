@@ -7,11 +7,11 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * What the partitions on a node share with its desk. Thread-safe.
+ * State shared by a node's partitions and its limit agent. Thread-safe.
  *
  * @param self the member's unique address
- * @param desks of all members, by their names
- * @param pingSoon has the desk ping at once
+ * @param desks the agents of all members, by name
+ * @param pingSoon triggers an immediate ping
  */
 record LimitNode(
         String self,

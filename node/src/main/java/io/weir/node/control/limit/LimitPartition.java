@@ -24,8 +24,8 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 
 /**
- * A partition of limits that comes to life on this node: takes the next incarnation number, written to a majority, and
- * looks whether its predecessor has left something. Then {@link PartitionOwner} goes on.
+ * Starts a limit partition on this node: writes the next incarnation number to a majority and reads any state handed
+ * over by its predecessor. Then continues as {@link PartitionOwner}.
  */
 final class LimitPartition {
     private static final int MAX_WAITING = 1_000;
@@ -43,7 +43,7 @@ final class LimitPartition {
     private long incarnation;
     private Optional<LimitCarry> inherited = Optional.empty();
     private boolean looked;
-    /** The owner before had stopped, if it did so in peace. */
+    /** The previous owner had stopped by this time, if it stopped gracefully. */
     private final long begunNanos = System.nanoTime();
 
     private LimitPartition(
@@ -139,7 +139,7 @@ final class LimitPartition {
                 LimitPartitionCommand.Inherited::new);
     }
 
-    /** What cannot be read counts as not there: the bucket then begins empty. */
+    /** Unreadable handover state counts as absent, so buckets start empty. */
     private Behavior<LimitPartitionCommand> inherited(LimitPartitionCommand.Inherited found) {
         looked = true;
         inherited = found.response() instanceof Replicator.GetSuccess<LWWRegister<LimitCarry>> success
@@ -149,7 +149,7 @@ final class LimitPartition {
     }
 
     private Behavior<LimitPartitionCommand> later(LimitPartitionCommand.Wire wire) {
-        // Whoever rouses a partition wants it to be there, and nothing more.
+        // A wake-up message only starts the partition and needs no handling.
         if (!(wire.message() instanceof LimitMessage.Rouse) && !waiting.isFull()) {
             waiting.stash(wire);
         }
@@ -164,7 +164,7 @@ final class LimitPartition {
                 new OwnedPartitions.Owned(partition, incarnation, context.getSelf(), incarnation > 1);
         OwnerBook book = book(inherited, System.nanoTime());
         node.owned().add(owned);
-        // Read after it was added: pings sent from now on speak for this partition too.
+        // Read after registering, so that pings sent from now on cover this partition.
         long since = System.nanoTime();
         return new PartitionOwner(node, owned, book, since, context, waiting, carries).start(timers);
     }

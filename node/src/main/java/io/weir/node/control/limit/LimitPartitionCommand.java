@@ -7,12 +7,12 @@ import org.apache.pekko.cluster.ddata.GCounter;
 import org.apache.pekko.cluster.ddata.LWWRegister;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 
-/** Everything a partition of limits understands. */
+/** The protocol of a limit partition. */
 sealed interface LimitPartitionCommand {
     /** A message from a node. */
     record Wire(LimitMessage message) implements LimitPartitionCommand {}
 
-    /** A member's answer to the ping of a new owner. */
+    /** A member's reply to a new owner's ping. */
     record Answered(LeaseMessage.Pong pong) implements LimitPartitionCommand {}
 
     record Counted(Replicator.UpdateResponse<GCounter> response) implements LimitPartitionCommand {}
@@ -23,7 +23,7 @@ sealed interface LimitPartitionCommand {
 
     record HandedOver(Replicator.UpdateResponse<LWWRegister<LimitCarry>> response) implements LimitPartitionCommand {}
 
-    /** What a partition says to itself, but for STOP, which sharding says. */
+    /** Messages to self, except STOP, which comes from sharding. */
     enum Own implements LimitPartitionCommand {
         TICK,
         SWEEP,

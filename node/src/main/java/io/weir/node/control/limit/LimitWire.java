@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Between what is decided about and what travels. */
+/** Converts between decision types and wire messages. */
 final class LimitWire {
     private LimitWire() {}
 
@@ -99,7 +99,7 @@ final class LimitWire {
         return new Carry(carry.partition(), carry.incarnation(), timeline, buckets);
     }
 
-    /** About how long the carry is on the wire, in bytes. */
+    /** Approximate wire size of the handover state, in bytes. */
     static long size(Carry carry) {
         long size = 0;
         for (Carry.Carried bucket : carry.buckets()) {

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions that live on this node: those that its desk pings for. Thread-safe. */
+/** The partitions hosted on this node, for which its agent sends pings. Thread-safe. */
 final class OwnedPartitions {
     private final ConcurrentHashMap<Integer, Owned> owned = new ConcurrentHashMap<>();
 
@@ -18,9 +18,9 @@ final class OwnedPartitions {
         final int partition;
         final long incarnation;
         final ActorRef<LimitPartitionCommand> owner;
-        /** It is new and waits for what members have to report. */
+        /** Whether the owner is new and awaiting member reports. */
         volatile boolean reporting;
-        /** Some member knows a newer incarnation. */
+        /** Whether a member has seen a newer incarnation. */
         volatile boolean outdated;
 
         Owned(int partition, long incarnation, ActorRef<LimitPartitionCommand> owner, boolean reporting) {
@@ -31,12 +31,12 @@ final class OwnedPartitions {
         }
     }
 
-    /** An owner elsewhere has stopped before this time: its node no longer pings for it. */
+    /** Records that a remote owner stopped before this time, as its node no longer pings for it. */
     void stopped(int partition, long incarnation, long nanos) {
         stopped.put(partition, new Stopped(incarnation, nanos));
     }
 
-    /** When that owner had surely stopped, {@code otherwise} if this node does not know. */
+    /** A time by which that owner had stopped, or {@code otherwise} if unknown. */
     long whenStopped(int partition, long incarnation, long otherwise) {
         Stopped known = stopped.get(partition);
         return known != null && known.incarnation() == incarnation ? known.nanos() : otherwise;

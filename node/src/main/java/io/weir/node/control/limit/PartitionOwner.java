@@ -33,10 +33,10 @@ final class PartitionOwner {
     private static final Duration SWEEP = Duration.ofSeconds(1);
     private static final Duration HAND_OVER_BOUND = Duration.ofSeconds(2);
 
-    /** Distributed data gossips whole entries; beyond this the next owner begins empty. */
+    /** Distributed data gossips whole entries. Above this size the next owner starts empty. */
     private static final long MAX_CARRY = 150_000;
 
-    /** The newest incarnation's wins, whatever the machines' wall clocks say. */
+    /** The newest incarnation wins, regardless of wall clocks. */
     private static final LWWRegister.Clock<LimitCarry> BY_INCARNATION = new ByIncarnation();
 
     private final LimitNode node;
@@ -95,7 +95,7 @@ final class PartitionOwner {
                 .build();
     }
 
-    /** Learns what the pings have brought; the time of everything that follows. */
+    /** Applies the latest ping results and returns the time to use for this step. */
     private long now() {
         long now = System.nanoTime();
         if (owned.outdated) {
@@ -117,7 +117,7 @@ final class PartitionOwner {
         } else if (wire.message() instanceof LimitMessage.Inspect inspect) {
             inspect(inspect, now);
         } else if (wire.message() instanceof LimitMessage.Rouse) {
-            // Somebody has not heard of this owner.
+            // A node is not yet aware of this owner.
             node.pingSoon().run();
         }
         return Behaviors.same();

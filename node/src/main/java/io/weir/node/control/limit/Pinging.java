@@ -31,7 +31,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The pings of one node: for the partitions that live here, and in answer to those of others. Only the desk's. */
+/** Sends pings for local partitions and replies to other nodes' pings. Confined to the limit agent. */
 final class Pinging {
     private static final Logger LOG = LoggerFactory.getLogger(Pinging.class);
 
@@ -40,7 +40,7 @@ final class Pinging {
     private static final long MISSING_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final int ROUSE_EVERY = 3;
 
-    /** The coordinator places shards one after another: what a request needs waits for no more than these. */
+    /** The coordinator places shards sequentially, so this bounds the queue ahead of a request's own shard. */
     private static final int PLACED_AT_ONCE = 16;
 
     private final ActorSystem<?> system;
@@ -56,7 +56,7 @@ final class Pinging {
     private boolean wasPausing;
     private boolean placing;
 
-    /** @param wanted set by whoever has asked for pings out of turn; many partitions begin and stop together */
+    /** @param wanted set when an extra ping is requested, to coalesce partitions that start or stop together */
     Pinging(ActorSystem<?> system, NodeBook book, LimitNode node, AtomicBoolean wanted) {
         this.wanted = wanted;
         this.system = system;
@@ -65,7 +65,7 @@ final class Pinging {
         this.peers = node.desks();
     }
 
-    /** Looks who is a member. Those that only join own nothing and hold nothing, but shares are small enough for them. */
+    /** Refreshes membership. Joining members own and hold nothing, but are counted when sizing shares. */
     void look() {
         Set<String> all = new TreeSet<>();
         Set<String> members = new TreeSet<>();
@@ -103,12 +103,12 @@ final class Pinging {
         }
     }
 
-    /** To every member, this node included. */
+    /** Pings every member, including this node. */
     void ping(ActorRef<LimitDeskMessage> wire) {
-        // Before the partitions are read: who comes later asks again.
+        // Reset before reading the partitions, so that later ones request another ping.
         wanted.set(false);
         Pulse pulse = node.pulse();
-        // Read before the partitions are: an owner that was added before this is spoken for.
+        // Read before the partitions, so that the ping covers every owner added before this time.
         long now = System.nanoTime();
         boolean fenced = pulse.isFenced(now);
         report(fenced && node.owned().size() > 0);
@@ -145,7 +145,7 @@ final class Pinging {
         wasPausing = pausing;
     }
 
-    /** Hears another node's owners; shares of their partitions are asleep when this returns. */
+    /** Handles pings from another node's owners. Local shares of their partitions are inactive on return. */
     Pongs answer(Pings pings) {
         long now = System.nanoTime();
         LimitWire.Terms terms = new LimitWire.Terms();
@@ -176,7 +176,7 @@ final class Pinging {
                 reports);
     }
 
-    /** What a node pinged for before, and does not any more, has stopped there. */
+    /** A partition missing from a node's latest pings has stopped there. */
     private void noticeStopped(Pings pings, long now) {
         if (pings.fenced()) {
             return;
@@ -226,10 +226,10 @@ final class Pinging {
                         .toList());
     }
 
-    /** A member has answered. */
+    /** Handles a member's reply. */
     void answered(Pongs pongs) {
         long now = System.nanoTime();
-        // First of all: what the pulse says from now on must not be taken for an answer to those.
+        // Handle rejections first, so that the updated heartbeats cannot confirm those partitions.
         for (int partition : pongs.refused()) {
             Owned owned = node.owned().get(partition);
             if (owned != null) {
@@ -291,13 +291,13 @@ final class Pinging {
         return next;
     }
 
-    /** Partitions whose owner has not been heard for a while, every few rounds. */
+    /** Every few rounds, returns the partitions whose owner has been silent for a while. */
     List<Integer> missing() {
         rounds++;
         return canPlace() && rounds % ROUSE_EVERY == 0 ? book.lost(MISSING_NANOS, System.nanoTime()) : List.of();
     }
 
-    /** Without a majority no partition can get an owner, and sharding would only keep the messages. */
+    /** Without a majority no partition can get an owner, and sharding would only buffer the messages. */
     private boolean canPlace() {
         return node.pulse().confirmedAge(System.nanoTime()) < node.times().shareEnd();
     }

@@ -18,9 +18,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Requests that wait for a first lease, in the order of their coming. Each is decided exactly once: when its cell has a
- * token, when it is known that there is none, or when it has waited for too long. Only {@link #enter} may be
- * called by any thread, all else by the desk.
+ * Requests waiting for a first lease, in arrival order. Each is decided exactly once: when its cell has a token, when
+ * there is known to be none, or on timeout. {@link #enter} is thread-safe; everything else is confined to the limit
+ * agent.
  */
 final class WaitingRoom {
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
@@ -38,7 +38,7 @@ final class WaitingRoom {
         this.book = book;
     }
 
-    /** Keeps {@code key}. */
+    /** Takes ownership of {@code key}. */
     void enter(CellTable table, byte[] key, Executor loop, Waiter waiter, long nowNanos) {
         newcomers.add(new Newcomer(table, key, new Waiting(loop, waiter, nowNanos)));
     }
@@ -57,7 +57,7 @@ final class WaitingRoom {
         }
     }
 
-    /** As far as the cell knows; the others go on waiting, and the owner is asked again. */
+    /** Decides as many requests as the cell can. The rest keep waiting while another lease is requested. */
     void decide(Cell cell, long nowNanos) {
         ArrayDeque<Waiting> queue = waiting.get(cell);
         if (queue == null) {
@@ -89,7 +89,7 @@ final class WaitingRoom {
         }
     }
 
-    /** Owners may be missing by now, and some may have waited for too long. */
+    /** Re-evaluates waiting requests for lost owners and timeouts. */
     void lookAgain(long nowNanos) {
         for (Cell cell : List.copyOf(waiting.keySet())) {
             decide(cell, nowNanos);
@@ -103,7 +103,7 @@ final class WaitingRoom {
                 .add(() -> one.waiter().decided(admission, answer));
     }
 
-    /** What has been decided goes back as one task for each loop. */
+    /** Delivers the decisions as one task per event loop. */
     void deliver() {
         decided.forEach((loop, answers) -> {
             try {

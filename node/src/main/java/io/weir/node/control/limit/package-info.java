@@ -1,6 +1,6 @@
 /**
- * The actors around {@code decide.limit}: partitions that own buckets, the desk of each node that asks them and pings
- * for them. They only move messages. Open {@code ClusterLimits} first.
+ * The actors around {@code decide.limit}: partitions that own buckets, and a per-node agent that requests leases and
+ * sends pings. They only move messages. Start with {@code ClusterLimits}.
  */
 @NullMarked
 package io.weir.node.control.limit;

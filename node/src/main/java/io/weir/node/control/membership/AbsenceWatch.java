@@ -6,22 +6,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that this node was away (frozen, its machine paused, without a turn), and lets nothing be decided by what it knew before until
- * the others have told what has changed. One thread at a time; nothing blocks.
+ * Detects that this node was paused (frozen, suspended or starved of CPU) and holds back decisions based on stale state
+ * until it has resynchronized. One thread at a time; never blocks.
  */
 public final class AbsenceWatch {
     private static final Logger LOG = LoggerFactory.getLogger(AbsenceWatch.class);
 
     /**
-     * Longer than a busy machine keeps a node waiting, and by far too short for the others to remove it: until they do, changes are not
-     * acknowledged without naming it as missing.
+     * Longer than scheduling delays on a busy machine, and far shorter than the time to removal. Until removal, changes
+     * are only acknowledged with this node listed as missing.
      */
     private static final long AWAY_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** A node that wakes takes the others for silent until their heartbeats have come, or until it hears that it was removed. */
+    /** After a pause the others appear unreachable until their heartbeats, or news of this node's removal, arrive. */
     private static final long ALONE_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** So long a request is held. */
+    /** How long a request may be held. */
     private static final long PATIENCE_NANOS = Duration.ofMillis(4500).toNanos();
 
     private final Freshness configuration;
@@ -36,12 +36,12 @@ public final class AbsenceWatch {
     private long awayMillis;
     private boolean knowsConfiguration = true;
     private boolean knowsEntries = true;
-    /** Credentials were refused, and what was revoked meanwhile is not known yet. */
+    /** Credentials were being rejected, and revocations from that period are not yet synchronized. */
     private boolean wasCutOff;
 
-    /** What the others are asked. Never blocks. */
+    /** Resynchronization with the other nodes. Never blocks. */
     public interface Cluster {
-        /** The node was away: whatever it knows of the others' changes is to be read again. */
+        /** Starts rereading all cluster state after a pause. */
         void wasAway();
 
         /** Whether the live revision was confirmed since then. */
@@ -55,10 +55,10 @@ public final class AbsenceWatch {
     }
 
     /**
-     * @param configuration for every request
-     * @param credentials for requests that are let in by a credential
-     * @param operators for those of the admin API
-     * @param refusesAlone credentials are not good while the node is isolated
+     * @param configuration gates every request
+     * @param credentials gates requests authenticated by a credential
+     * @param operators gates admin API requests
+     * @param refusesAlone whether to reject credentials while the node is isolated
      */
     public AbsenceWatch(
             Freshness configuration,
@@ -76,8 +76,8 @@ public final class AbsenceWatch {
     /**
      * Called many times a second.
      *
-     * @param nowNanos of the clock that requests are measured by
-     * @param nowMillis of the wall clock, which goes on while a machine sleeps
+     * @param nowNanos the monotonic clock used for requests
+     * @param nowMillis the wall clock, which keeps running during system sleep
      */
     public void tick(long nowNanos, long nowMillis) {
         long passed = nowNanos - lastNanos;
@@ -104,7 +104,7 @@ public final class AbsenceWatch {
         apply(operators, knowsEntries, nowNanos);
         wasCutOff = alone && refusesAlone || wasCutOff && !cluster.knowsEntries();
         if (alone && refusesAlone) {
-            credentials.giveUp(nowNanos); // they would wait for long
+            credentials.giveUp(nowNanos); // requests would wait too long
         } else {
             apply(credentials, knowsEntries && !wasCutOff, nowNanos);
         }
@@ -120,7 +120,7 @@ public final class AbsenceWatch {
                         : "it has caught up with the cluster");
     }
 
-    /** @param alone there is nobody who could tell: what the node knows is all there is */
+    /** @param alone no other node can supply updates, so local state counts as current */
     private void catchUp(boolean alone) {
         knowsConfiguration = knowsConfiguration || alone || cluster.knowsConfiguration();
         knowsEntries = knowsEntries || alone || knowsConfiguration && cluster.knowsEntries();

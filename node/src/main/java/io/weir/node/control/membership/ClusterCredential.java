@@ -31,18 +31,18 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /**
- * What a node shows to the others, and whom it believes: read from PEM files at one moment. Immutable.
+ * A snapshot of the node's cluster certificate, key and trusted CAs. Immutable.
  *
- * @param context made of the node's chain and key, and of the authorities it trusts; lets in only who shares a name with the leaf
- * @param chain the leaf first
- * @param names of the leaf: its alternative names, in lower case
+ * @param context accepts only trusted peers that share a name with the leaf
+ * @param chain leaf first
+ * @param names the leaf's alternative names, in lower case
  */
 record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<String> names) {
     /**
-     * What the files hold. Read first and compared, so that a file that did not change costs no handshake its session.
+     * The file contents. Compared before loading, so that unchanged files keep TLS sessions resumable.
      *
-     * @param key PKCS#8, PKCS#1 or SEC1, not encrypted. EC, RSA and Ed25519
-     * @param trust one authority or more: while a new one comes, both
+     * @param key unencrypted PKCS#8, PKCS#1 or SEC1; EC, RSA or Ed25519
+     * @param trust one or more CAs; both old and new during rotation
      */
     record Texts(String certificate, String key, String trust) {
         static Texts read(Path certificate, Path key, Path trust) throws IOException {
@@ -62,7 +62,7 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
 
     private static final char[] NO_PASSWORD = new char[0];
 
-    /** @throws IOException saying which part is unusable; never with any of its content */
+    /** @throws IOException naming the unusable part, never quoting its content */
     static ClusterCredential of(Texts texts) throws IOException {
         List<X509Certificate> chain = certificates(texts.certificate(), "certificate");
         List<X509Certificate> authorities = certificates(texts.trust(), "trust");
@@ -91,7 +91,7 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
         }
     }
 
-    /** Whether somebody who was verified is a node of this cluster: nodes share a name. */
+    /** Whether a verified peer belongs to this cluster, whose nodes share a name. */
     boolean sharesNameWith(X509Certificate peer) {
         return !Collections.disjoint(names, names(peer));
     }
@@ -152,12 +152,12 @@ record ClusterCredential(SSLContext context, List<X509Certificate> chain, Set<St
             }
             return parts;
         } catch (IOException | RuntimeException e) {
-            // What is wrong with it may quote it.
+            // The parser's message may quote the content.
             throw new IOException("weir.cluster.tls." + setting + " is not PEM");
         }
     }
 
-    /** Whether a key is a certificate's: what it signs, the certificate verifies. */
+    /** Checks that a key matches a certificate by signing and verifying a sample. */
     private static final class Matching {
         private static final byte[] SAMPLE = "weir".getBytes(StandardCharsets.US_ASCII);
 

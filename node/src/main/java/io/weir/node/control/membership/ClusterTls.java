@@ -27,15 +27,14 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Mutual TLS 1.3 for the connections between nodes. Both ends verify: the chain against the authorities of
- * {@code weir.cluster.tls.trust}, and that the other's certificate shares a name with the own one, so that an authority
- * that others use too lets only nodes in.
+ * Mutual TLS 1.3 between nodes. Both ends verify the chain against {@code weir.cluster.tls.trust} and require a name in
+ * common with their own certificate, so that a shared CA admits only nodes.
  *
- * <p>The files are looked at again when a connection is made and some seconds have passed: whoever connects later uses
- * what they hold then. Files that cannot be used are reported and what was good before is used on.
+ * <p>A new connection triggers a file reload at most every few seconds. Unusable files are reported and the last valid
+ * ones stay in use.
  *
- * <p>Of the same shape as Pekko's {@code RotatingKeysSSLEngineProvider}, which takes neither EC keys nor chains with
- * intermediates nor a second authority while one is replaced. Made by Artery, by its class name. Thread-safe.
+ * <p>Modelled on Pekko's {@code RotatingKeysSSLEngineProvider}, which supports neither EC keys, intermediates, nor a
+ * second CA during rotation. Instantiated by Artery by class name. Thread-safe.
  */
 public final class ClusterTls implements SSLEngineProvider {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTls.class);
@@ -82,10 +81,10 @@ public final class ClusterTls implements SSLEngineProvider {
     }
 
     /**
-     * What makes Artery speak TLS.
+     * The settings that enable TLS in Artery.
      *
-     * @param lookAgain files are not read more often than this
-     * @throws UncheckedIOException when the files cannot be used: better known before there is an actor system
+     * @param lookAgain the minimum interval between reloads
+     * @throws UncheckedIOException if the files are unusable, to fail before the actor system starts
      */
     static Config config(NodeSettings.ClusterTls settings, Duration lookAgain) {
         Map<String, Object> own = own(settings, lookAgain);
@@ -103,20 +102,20 @@ public final class ClusterTls implements SSLEngineProvider {
     }
 
     /**
-     * The same for connections that Artery knows nothing of.
+     * Creates an instance for connections outside Artery.
      *
-     * @throws UncheckedIOException when the files cannot be used
+     * @throws UncheckedIOException if the files are unusable
      */
     public static ClusterTls of(NodeSettings.ClusterTls settings) {
         return new ClusterTls(ConfigFactory.parseMap(own(settings, Duration.ZERO)));
     }
 
-    /** What lets only nodes in, as it was when the files were last looked at. */
+    /** The context from the last reload. It accepts only cluster nodes. */
     public SSLContext peers() {
         return held.credential.context();
     }
 
-    /** Looks at the files, and at how long the certificate is still valid. Blocks; one thread at a time. */
+    /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
         expiry.look(Expiry.end(current().chain()), Instant.now());
     }
@@ -170,7 +169,7 @@ public final class ClusterTls implements SSLEngineProvider {
         if (System.nanoTime() - now.lookedNanos < lookAgainNanos) {
             return now.credential;
         }
-        // Several connections may come here at once and read the same; the last one is kept.
+        // Concurrent connections may reload the same files; the last write wins.
         held = lookAgain(now);
         return held.credential;
     }

@@ -15,7 +15,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
-/** Finds the other nodes behind a name until this one has joined; then it stops. */
+/** Discovers other nodes through a DNS name, and stops once this node has joined. */
 final class Discovery {
     private static final Duration EVERY = Duration.ofSeconds(1);
 
@@ -29,7 +29,6 @@ final class Discovery {
         this.formAfter = formAfter;
     }
 
-    /** What the actor is told. */
     sealed interface Command {
         enum Look implements Command {
             NOW
@@ -47,8 +46,8 @@ final class Discovery {
     }
 
     /**
-     * As Kubernetes and most people write it: a node only takes messages for the address by which it calls itself, and Java writes
-     * IPv6 without {@code ::}.
+     * Formats IPv6 with {@code ::}, as Kubernetes does and Java does not. A node only accepts messages for the exact
+     * spelling of its own address.
      */
     static String text(InetAddress address) {
         String text = address.getHostAddress().replaceFirst("%.*", "");
@@ -64,7 +63,7 @@ final class Discovery {
         return text;
     }
 
-    /** @param asked the members that are being asked already */
+    /** @param asked the members already being contacted */
     private Behavior<Command> looking(
             ActorContext<Command> context, TimerScheduler<Command> timers, long sinceNanos, List<HostPort> asked) {
         Cluster cluster = Cluster.get(context.getSystem());
@@ -86,7 +85,7 @@ final class Discovery {
                             .toList();
                     Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
                     List<HostPort> seeds = Forming.seeds(self, nodes, waited, formAfter);
-                    // Asking the same members anew would start their answers over.
+                    // Contacting the same members again would restart the join attempt.
                     if (seeds.isEmpty() || seeds.equals(asked)) {
                         return Behaviors.same();
                     }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** The addresses that a DNS name stands for. */
+/** Resolves a DNS name. */
 final class DnsNames {
     private final String name;
     private final Executor blocking;

@@ -21,9 +21,9 @@ import scala.collection.immutable.Set;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Removes members that cannot be reached as {@link IsolatedSideStays} says. Pekko lets nobody join whose provider or strategy has another
- * name than its own: so that nodes of release 0.1.0 and later ones share a cluster, the provider of that release stays, but with a
- * patience that never ends, and this one decides beside it.
+ * Removes unreachable members using {@link IsolatedSideStays}. Pekko rejects joining nodes whose provider or strategy
+ * name differs. For compatibility with release 0.1.0, that release's provider stays configured with an infinite
+ * timeout, and this one runs alongside it.
  */
 final class Downing {
     private static final String PROVIDER = "pekko.cluster.downing-provider-class";
@@ -31,26 +31,26 @@ final class Downing {
     private static final String STABLE_AFTER = RESOLVER + "stable-after";
     private static final Duration NEVER = Duration.ofDays(3650);
 
-    /** Members that come and go for this long have no majority to speak of. */
+    /** If membership is unstable for this long, there is no meaningful majority. */
     private static final Duration UNSTABLE = Duration.ofSeconds(20);
 
     private final Config plain;
     private final boolean ends;
 
-    /** @param plain as the settings have it */
+    /** @param plain the unmodified Pekko settings */
     Downing(Config plain, Isolated isolated) {
         this.plain = plain;
         this.ends = isolated == Isolated.STOP;
     }
 
-    /** What the actor system runs on instead. */
+    /** The adjusted settings for the actor system. */
     Config config() {
         return ConfigFactory.parseMap(
                 ends ? Map.of(RESOLVER + "down-all-when-unstable", UNSTABLE) : Map.of(STABLE_AFTER, NEVER),
                 "weir membership");
     }
 
-    /** Before the node joins. */
+    /** Call before the node joins. */
     void start(ExtendedActorSystem system) {
         if (ends || plain.getString(PROVIDER).isEmpty()) {
             return;
@@ -65,12 +65,12 @@ final class Downing {
     }
 
     /**
-     * Who is removed when members cannot reach each other: the majority removes the others, and of two halves the one with the lowest
-     * address does. The other side removes nobody, itself neither: its nodes go on serving, without changes, until they see the others
-     * again. Pekko's own strategies end that side, which after crashes may be all that is left.
+     * The split-brain strategy. The majority removes the others; in a tie, the side with the lowest address does. The
+     * other side removes no members and keeps serving, without changes, until it reconnects. Pekko's own strategies
+     * shut that side down, although after crashes it may be all that is left.
      */
     static final class IsolatedSideStays extends DowningStrategy {
-        /** A node that starts is silent for seconds where many start at once. */
+        /** A starting node can be silent for seconds when many start at once. */
         private static final long JOINING_PATIENCE_NANOS =
                 Duration.ofSeconds(20).toNanos();
 
@@ -96,7 +96,7 @@ final class Downing {
             if (hasIndirectlyConnected()) {
                 return DowningStrategy.DownIndirectlyConnected$.MODULE$;
             }
-            // As few of this side, and as many of the other, as there can be while members join and leave.
+            // Count joining and leaving members pessimistically: fewest on this side, most on the other.
             int returned = returned();
             boolean surely = isLarger(
                     returned + reachableMembers(false, true).size(),
@@ -107,8 +107,8 @@ final class Downing {
         }
 
         /**
-         * Members that have started again and want to join this side: their former lives are over, so they are on no other side. Without them a
-         * single survivor could never let anybody in.
+         * Counts restarted members trying to join this side. Their old incarnations are dead, so they cannot be on
+         * another side. Otherwise a lone survivor could never admit a node.
          */
         private int returned() {
             int count = 0;
@@ -148,7 +148,7 @@ final class Downing {
             return down;
         }
 
-        /** Members that cannot be reached and have never been up: they serve nobody yet, and nobody waits for what they owned. */
+        /** Unreachable members that were never up. They serve no traffic and own nothing that others wait for. */
         private Map<UniqueAddress, Long> silentJoining(long nowNanos) {
             Map<UniqueAddress, Long> silent = new HashMap<>();
             scala.collection.Iterator<Member> each = joining().iterator();

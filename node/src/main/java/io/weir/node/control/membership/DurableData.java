@@ -8,28 +8,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How old the durable distributed data is that a node starts with. Members forget deletions after ten days
- * ({@code pekko.cluster.distributed-data.durable.pruning-marker-time-to-live}): a node that missed them for longer would bring back what
- * was deleted. It is told to the others as a role of the member. Pure.
+ * The age of the durable distributed data a node starts with, published as a member role. Members prune deletion
+ * markers after ten days ({@code pekko.cluster.distributed-data.durable.pruning-marker-time-to-live}), so a node absent
+ * for longer would resurrect deleted entries. Pure.
  *
- * <p>What counts is how long others ran without the node, not how long it was off: when a whole cluster starts again after weeks, nobody
- * has missed anything, and its data is all there is.
+ * <p>Only the time that others ran without the node counts. If a whole cluster restarts after weeks, nothing was
+ * missed.
  *
- * @param started when the node began to run
- * @param lastContact until when its data was kept in step with the others; empty: it has none
+ * @param started when the node started
+ * @param lastContact when its data was last in sync; empty if it has none
  */
 public record DurableData(Instant started, Optional<Instant> lastContact) {
     private static final Duration MAX_MISSED = Duration.ofDays(9);
     private static final Pattern ROLE = Pattern.compile("durable:(\\d{1,12}):(\\d{0,12})");
 
-    /** Whether the others have to be known before the data may be used. */
+    /** Whether the data must be checked against other members before use. */
     public boolean mayBeOutdated() {
         return lastContact
                 .filter(last -> Duration.between(last, started).compareTo(MAX_MISSED) > 0)
                 .isPresent();
     }
 
-    /** @param others members of the cluster that the node has joined; none: it has formed one */
+    /** @param others the other members of the joined cluster; empty if this node formed it */
     boolean isOutdated(Collection<DurableData> others, Instant now) {
         return lastContact.isPresent()
                 && others.stream()
@@ -52,7 +52,7 @@ public record DurableData(Instant started, Optional<Instant> lastContact) {
                 + lastContact.map(last -> Long.toString(last.getEpochSecond())).orElse("");
     }
 
-    /** Empty: it is another role. Members of release 0.1.0 have none: how long they ran is not known. */
+    /** Empty for any other role. Members of release 0.1.0 lack this role, so their uptime is unknown. */
     static Optional<DurableData> ofRole(String role) {
         Matcher matcher = ROLE.matcher(role);
         return matcher.matches()

@@ -6,25 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Decides who forms a new cluster. Pure. */
+/** Decides which node forms a new cluster. Pure. */
 final class Forming {
     private Forming() {}
 
-    /** What is known of another seed. */
+    /** The observed state of another seed. */
     enum Seed {
         /** It does not reply. */
         SILENT,
-        /** Its machine replies that nothing listens there. */
+        /** Its machine refuses the connection. */
         ENDED,
         /** It looks for a cluster as well. */
         WAITING,
-        /** It is in one. */
+        /** It is a cluster member. */
         MEMBER,
-        /** Of release 0.1.0: it leaves forming to the first of the seeds, and does not vote. */
+        /** It runs release 0.1.0, which leaves forming to the first seed and does not vote. */
         OLDER
     }
 
-    /** What a seed does that has not found a cluster. */
+    /** The next step of a seed that has not found a cluster. */
     enum Step {
         WAIT,
         /** It forms the cluster if a majority votes for it. */
@@ -33,13 +33,13 @@ final class Forming {
     }
 
     /**
-     * For configured seeds: a majority of them is needed, and of those that wait the first one in the list forms the cluster. When all
-     * wait, nobody else can be in a cluster, and they need no patience. The first in the list needs no majority when all others that do
-     * not wait have ended: one that starts now finds it.
+     * For configured seeds. Given a majority, the first waiting seed in the list forms the cluster. If all are waiting,
+     * no cluster can exist and there is no delay. The first seed needs no majority if every other is waiting or
+     * stopped, since any that starts later will find it.
      *
      * @param seeds the same list on every node
-     * @param heard of the others; missing: silent
-     * @param waited since this node began to look
+     * @param heard the states of the others; absent means silent
+     * @param waited time since this node began searching
      */
     static Step step(
             HostPort self, List<HostPort> seeds, Map<HostPort, Seed> heard, Duration waited, Duration formAfter) {
@@ -75,16 +75,16 @@ final class Forming {
     }
 
     /**
-     * For nodes that find each other by name. Each asks all others. Only the one with the lowest address may form a new cluster, and only
-     * after nobody has answered for a while: a node that restarts finds the cluster that is there.
+     * For DNS discovery. Each node contacts all others. Only the lowest address may form a cluster, and only after a
+     * period without replies, so that a restarted node finds the existing one.
      *
-     * @param found addresses of all nodes, lowest first, without repetition
-     * @param waited since this node began to look
-     * @return seeds in the sense of Pekko, whose first may form a cluster if it is the node itself; empty: look again
+     * @param found distinct addresses of all nodes, lowest first
+     * @param waited time since this node began searching
+     * @return Pekko seed nodes (this node may form a cluster if it is first); empty to retry
      */
     static List<HostPort> seeds(HostPort self, List<HostPort> found, Duration waited, Duration formAfter) {
         List<HostPort> others = new ArrayList<>(found);
-        // A node that the name does not stand for (yet) must not found a cluster that nobody will find.
+        // A node not yet listed in DNS must not form a cluster that the others cannot find.
         boolean listed = others.remove(self);
         boolean lowest = listed && found.get(0).equals(self);
         if (lowest && waited.compareTo(formAfter) >= 0) {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** One line for each member that comes, goes or cannot be reached, and for this node's own isolation. One thread at a time. */
+/** Logs members that join, leave or become unreachable, and this node's isolation. One thread at a time. */
 final class MembersLog {
     private final String self;
     private final ClusterView cluster;
@@ -23,10 +23,10 @@ final class MembersLog {
         this.warn = warn;
     }
 
-    /** Compares the members with those of the last time. */
+    /** Logs the changes since the last call. */
     void look() {
         if (!cluster.up()) {
-            return; // it leaves: for the others nothing has changed
+            return; // this node is leaving; the others have not changed
         }
         Map<String, ClusterView.Node> now = new TreeMap<>();
         for (ClusterView.Node member : cluster.members()) {

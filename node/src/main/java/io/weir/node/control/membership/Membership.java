@@ -38,12 +38,12 @@ import org.apache.pekko.remote.RemoteTransportException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part in the cluster, from the start of its actor system to its end. Thread-safe. */
+/** This node's cluster membership and the lifecycle of its actor system. Thread-safe. */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final String DRAIN = CoordinatedShutdown.PhaseBeforeServiceUnbind();
 
-    /** Beyond the grace for what is in flight: closing doors, handing over shards, leaving. */
+    /** Time beyond the drain grace period for closing listeners, handing over shards and leaving. */
     private static final Duration FAREWELL_BOUND = Duration.ofSeconds(30);
 
     private static final Duration LOOK = Duration.ofSeconds(1);
@@ -51,7 +51,7 @@ public final class Membership {
 
     private final ActorSystem<Void> system;
     private final Members members;
-    /** Where seeds are configured. */
+    /** Present if seeds are configured. */
     private final Optional<ActorRef<SeedForming.Command>> forming;
 
     private Membership(ActorSystem<Void> system, NodeSettings settings) {
@@ -66,16 +66,16 @@ public final class Membership {
     }
 
     /**
-     * Starts the actor system, alone for now: whatever must be there before the node is a member is started between this
-     * and {@link #join}.
+     * Starts the actor system without joining. Start anything that a member needs between this and {@link #join}.
      *
-     * @throws RuntimeException when the cluster's port cannot be bound or its certificate not be used; no thread is left behind
+     * @throws RuntimeException if the cluster port cannot be bound or the certificate is unusable; no threads are
+     *     leaked
      */
     public static Membership start(NodeSettings settings) {
         return start(settings, new DurableData(Instant.now(), Optional.empty()));
     }
 
-    /** @param durable what the node has on its disk */
+    /** @param durable the age of the data on this node's disk */
     public static Membership start(NodeSettings settings, DurableData durable) {
         Config plain = ControlPlane.pekkoConfig(settings);
         Config pekko = settings.cluster()
@@ -123,7 +123,7 @@ public final class Membership {
                 .withFallback(pekko);
     }
 
-    /** Looks for the other nodes in the way of the profile and joins them, or forms a cluster. Does not wait. */
+    /** Discovers other nodes according to the profile and joins them, or forms a cluster. Does not wait. */
     public void join(NodeSettings settings) {
         Cluster cluster = Cluster.get(system);
         NodeSettings.Cluster wanted = settings.cluster();
@@ -154,7 +154,6 @@ public final class Membership {
         return system;
     }
 
-    /** Who is in the cluster. */
     public ClusterView view() {
         return members;
     }
@@ -170,14 +169,14 @@ public final class Membership {
     }
 
     /**
-     * Whether the cluster has deleted and forgotten what the node's durable data still has. Ask once the node is a member, and before
-     * anything reads that data.
+     * Whether the node's durable data may contain entries that the cluster has deleted and pruned. Call once the node
+     * is a member, before anything reads that data.
      */
     public boolean hasOutdated(DurableData durable) {
         return durable.isOutdated(members.durableDataOfOthers(), Instant.now());
     }
 
-    /** No error: it may be this node's former life, which is about to be removed. */
+    /** Only a warning: the duplicate may be this node's previous incarnation, about to be removed. */
     private void warnOfNamesakes() {
         for (ClusterView.Node member : members.namesakes()) {
             LOG.warn(
@@ -187,7 +186,7 @@ public final class Membership {
         }
     }
 
-    /** Completes with whether a majority of the members replies now, and so takes this node for one of them. */
+    /** Completes with whether a majority replies now, which confirms that this node is still a member. */
     public CompletionStage<Boolean> hearsMajority() {
         return new ReplicatedValue<>(system, FlagKey.create("weir-contact"), Flag.create())
                 .readMajority()
@@ -201,7 +200,7 @@ public final class Membership {
                         Duration.ZERO, TICK, () -> tick(watch), ExecutionContexts.fromExecutor(Runnable::run));
     }
 
-    /** A timer that throws is not called again, and the node would take itself for away from then on. */
+    /** Catches failures, which would cancel the timer and make the node appear paused forever. */
     private static void tick(AbsenceWatch watch) {
         try {
             watch.tick(System.nanoTime(), System.currentTimeMillis());
@@ -210,7 +209,7 @@ public final class Membership {
         }
     }
 
-    /** Whether the actor system has begun to end, whoever wanted that. */
+    /** Whether the actor system is shutting down, for any reason. */
     public boolean isEnding() {
         return CoordinatedShutdown.get(system.classicSystem())
                 .getShutdownReason()
@@ -222,14 +221,14 @@ public final class Membership {
         return system.getWhenTerminated();
     }
 
-    /** All actors that there still are, as a tree: for the log of a node that does not end. */
+    /** The tree of remaining actors, for the log of a node that hangs during shutdown. */
     public String actors() {
         return ((ExtendedActorSystem) system.classicSystem()).printTree();
     }
 
     /**
-     * What is done first when the node leaves, while it still is a member: stop accepting, finish what is in flight. It
-     * has the grace of the settings; then leaving goes on without it.
+     * Registers a drain task that runs first on leaving, while the node is still a member. Shutdown continues without
+     * it after the configured grace period.
      */
     public void beforeLeaving(String name, Supplier<CompletionStage<Done>> task) {
         CoordinatedShutdown.get(system.classicSystem()).addTask(DRAIN, name, task);

@@ -13,7 +13,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Believes whom another believes, if it shares a name with this node. Thread-safe. */
+/** Trusts a peer if the delegate does and the peer shares a name with this node. Thread-safe. */
 final class NamesakesTrust extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(NamesakesTrust.class);
 

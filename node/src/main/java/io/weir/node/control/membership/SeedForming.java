@@ -36,15 +36,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins the cluster of the configured seeds, or forms it with a majority of them ({@link Forming}, {@link Vote}). It stays when the node is
- * a member, and tells that to seeds that come later.
+ * Joins the cluster of the configured seeds, or forms it with a majority of them ({@link Forming}, {@link Vote}). Keeps
+ * running afterwards to report membership to seeds that start later.
  */
 final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     private static final String NAME = "weir-seeds";
     private static final Duration LOOK = Duration.ofMillis(500);
     private static final Duration REPLY_BOUND = Duration.ofSeconds(5);
 
-    /** Of a seed that has not replied for so long nothing is known. */
+    /** A seed's state is discarded after this long without a reply. */
     private static final long FORGOTTEN_NANOS = Duration.ofSeconds(6).toNanos();
 
     private static final Logger LOG = LoggerFactory.getLogger(SeedForming.class);
@@ -68,16 +68,15 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
 
     private record Heard(Forming.Seed state, long atNanos) {}
 
-    /** What the actor hears. */
     sealed interface Command {
         record Wire(SeedMessage message) implements Command {}
 
         record Replied(SeedMessage.Reply reply) implements Command {}
 
-        /** @param state waiting: somebody at the seed hears {@link SeedMessage} */
+        /** @param state waiting if the seed supports {@link SeedMessage} */
         record Identified(HostPort seed, Forming.Seed state) implements Command {}
 
-        /** Whether nothing runs where a silent seed would be. */
+        /** The result of checking whether a silent seed has stopped. */
         record Looked(HostPort seed, boolean ended) implements Command {}
 
         enum Own implements Command {
@@ -105,9 +104,10 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     }
 
     /**
-     * As soon as the node can be reached: the others ask it from then on. {@link Command.Own#BEGIN} has it look for a cluster.
+     * Start as soon as the node is reachable, since other seeds query it from then on. {@link Command.Own#BEGIN} starts
+     * the search for a cluster.
      *
-     * @param self as the others call it
+     * @param self this node's advertised address
      */
     static ActorRef<Command> start(ActorSystem<?> system, HostPort self, List<HostPort> seeds, Duration formAfter) {
         ActorRef<Command> forming = system.systemActorOf(
@@ -167,14 +167,14 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
 
     private void look() {
         if (isMember()) {
-            timers.cancel(Command.Own.LOOK); // also when it leaves it looks for no other
+            timers.cancel(Command.Own.LOOK); // never search again, even after leaving
             return;
         }
         others.forEach(this::identify);
         decide();
     }
 
-    /** Whoever does not know {@link SeedMessage} gets none. */
+    /** Checks that the seed supports {@link SeedMessage} before sending it one. */
     private void identify(HostPort seed) {
         ActorSelection there = Adapter.toClassic(getContext().getSystem())
                 .actorSelection(SystemActors.path(Membership.addressOf(seed), NAME));
@@ -254,7 +254,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     private void askForVotes(long now) {
         vote = vote.ask(self.toString(), now);
         if (!vote.candidate().equals(self.toString())) {
-            return; // it has voted for another one
+            return; // already voted for another candidate
         }
         candidate = true;
         askedNanos = now;
@@ -294,11 +294,10 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     }
 
     /**
-     * The one candidate that a seed lets form a cluster. Two majorities have a seed in common, so only one candidate has all the votes that it
-     * needs. Pure.
+     * A seed's vote for the candidate that may form a cluster. Majorities overlap, so only one candidate can win. Pure.
      *
-     * @param candidate empty: nobody yet
-     * @param untilNanos then the seed may vote for another one: the candidate has formed the cluster long before, or never will
+     * @param candidate empty if none yet
+     * @param untilNanos when the vote expires; by then the candidate has formed the cluster or never will
      */
     record Vote(String candidate, long untilNanos) {
         static final Vote NONE = new Vote("", 0);
@@ -306,7 +305,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         /** A candidate uses votes for no longer than a quarter of this. */
         static final long HOLDS_NANOS = 12_000_000_000L;
 
-        /** The vote after {@code asking} wanted it. */
+        /** The vote after a request from {@code asking}. */
         Vote ask(String asking, long nowNanos) {
             boolean free = candidate.isEmpty() || candidate.equals(asking) || nowNanos - untilNanos > 0;
             return free ? new Vote(asking, nowNanos + HOLDS_NANOS) : this;

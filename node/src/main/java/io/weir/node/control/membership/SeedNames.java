@@ -6,11 +6,11 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
 
-/** Finds a seed that is this node by another name: nodes only take messages for the address that they know themselves by. */
+/** Detects a seed entry that is an alias of this node. Nodes only accept messages for their own configured address. */
 public final class SeedNames {
     private SeedNames() {}
 
-    /** What to change; empty when the names agree. May ask DNS. */
+    /** A warning if a seed entry is an alias of this node, which only accepts messages for its exact address. May query DNS. */
     public static Optional<String> warning(NodeSettings.Cluster cluster) {
         HostPort own = cluster.address();
         return cluster.seeds().stream()

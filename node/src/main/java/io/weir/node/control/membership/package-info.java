@@ -1,6 +1,6 @@
 /**
- * The actor system: forming, joining and leaving the cluster. Sees {@code state} and the node's settings. Open
- * {@link Membership} first.
+ * The actor system: forming, joining and leaving the cluster. Depends on {@code state} and the node settings. Start
+ * with {@link Membership}.
  */
 @NullMarked
 package io.weir.node.control.membership;

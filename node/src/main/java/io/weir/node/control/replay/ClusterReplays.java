@@ -28,7 +28,7 @@ public final class ClusterReplays implements Replays {
         return start(system, MAX_WAIT);
     }
 
-    /** @param longestWait so long a member is waited for that says nothing and is not known to be gone */
+    /** @param longestWait timeout for a silent member that is not known to be gone */
     public static ClusterReplays start(ActorSystem<?> system, Duration longestWait) {
         AtomicInteger remembered = new AtomicInteger();
         ActorRef<ReplayCommand> desk =
@@ -36,7 +36,7 @@ public final class ClusterReplays implements Replays {
         return new ClusterReplays(desk, remembered);
     }
 
-    /** Marks that this node remembers now. */
+    /** Number of marks stored on this node. */
     public int rememberedHere() {
         return remembered.get();
     }

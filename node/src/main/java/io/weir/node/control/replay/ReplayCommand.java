@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
-/** Everything the desk understands. */
+/** The protocol of the replay agent. */
 sealed interface ReplayCommand {
     /** A request of this node. */
     record Show(Replays.Mark mark, Executor loop, Consumer<Replays.Seen> then) implements ReplayCommand {}
@@ -14,10 +14,10 @@ sealed interface ReplayCommand {
     /** A message from another node. */
     record Wire(ReplayMessage message) implements ReplayCommand {}
 
-    /** The desks of all nodes. */
+    /** The replay agents of all nodes. */
     record Desks(Receptionist.Listing listing) implements ReplayCommand {}
 
-    /** What the desk says to itself. */
+    /** Messages to self. */
     enum Own implements ReplayCommand {
         LOOK_AT_TIME,
         FORGET

@@ -24,8 +24,8 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * The actor of each node that remembers marks, and asks the other nodes about those shown to this one. There is no owner
- * that could be lost: a node that dies takes nothing with it that a majority of the others does not know.
+ * The per-node actor that stores replay marks and checks new ones with the other nodes. There is no owner to lose:
+ * anything a dead node had is also known to a majority.
  */
 final class ReplayDesk {
     static final ServiceKey<ReplayMessage> KEY = ServiceKey.create(ReplayMessage.class, "weir-replay-desk");
@@ -45,7 +45,7 @@ final class ReplayDesk {
     private long numbers;
     private boolean member;
 
-    /** A ballot under way. */
+    /** A vote in progress. */
     private record Open(long number, Ballot ballot, long begunNanos, ReplayCommand.Show asked) {}
 
     private ReplayDesk(ActorContext<ReplayCommand> context, Duration longestWait, AtomicInteger remembered) {
@@ -56,14 +56,14 @@ final class ReplayDesk {
     }
 
     /**
-     * @param longestWait a member that says nothing is not waited for any longer
-     * @param remembered is told how many marks there are
+     * @param longestWait timeout for a silent member
+     * @param remembered updated with the number of marks
      */
     static Behavior<ReplayCommand> create(Duration longestWait, AtomicInteger remembered) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ReplayDesk desk = new ReplayDesk(context, longestWait, remembered);
             context.getSystem().receptionist().tell(Receptionist.register(KEY, desk.self));
-            // An actor of its own: the receptionist does not take one that it watches as a service for a listener.
+            // A separate actor, because the receptionist cannot watch one as both service and subscriber.
             ActorRef<Receptionist.Listing> listings = context.spawn(
                     Behaviors.receiveMessage(listing -> {
                         context.getSelf().tell(new ReplayCommand.Desks(listing));
@@ -94,7 +94,7 @@ final class ReplayDesk {
                 .build();
     }
 
-    /** Those of other nodes: a reference within this one has no host. */
+    /** Remote agents only; a local reference has no host. */
     private static Map<Address, ActorRef<ReplayMessage>> byAddress(Set<ActorRef<ReplayMessage>> found) {
         Map<Address, ActorRef<ReplayMessage>> desks = new HashMap<>();
         for (ActorRef<ReplayMessage> desk : found) {
@@ -134,7 +134,7 @@ final class ReplayDesk {
         return members[0];
     }
 
-    /** Members that can be reached, but for this one; how many that are. */
+    /** Queries all other reachable members and returns their number. */
     private int askOthers(ReplayMessage.Show question) {
         CurrentClusterState state = cluster.state();
         Set<Member> unreachable = state.getUnreachable();
@@ -151,8 +151,8 @@ final class ReplayDesk {
     }
 
     /**
-     * What came before this node was up may have been let through by a majority that it was none of. From then on everybody
-     * counts it: a member comes up when all others have seen it join.
+     * Requests from before this node was up may have been admitted by a majority that excluded it. Later ones count it,
+     * because a member comes up only after all others have seen it join.
      */
     private void awaitMembership() {
         if (!member) {

@@ -1,6 +1,6 @@
 /**
- * Whether signed requests came before, to whichever node: every node remembers, and a majority decides. Open {@link
- * io.weir.node.control.replay.ReplayDesk} first; what is decided is in {@code decide.signature}.
+ * Cluster-wide replay detection for signed requests: every node stores marks and a majority decides. Start with {@link
+ * io.weir.node.control.replay.ReplayDesk}; the decision logic is in {@code decide.signature}.
  */
 @NullMarked
 package io.weir.node.control.replay;

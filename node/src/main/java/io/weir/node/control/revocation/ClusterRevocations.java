@@ -17,9 +17,9 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Revocations of the whole cluster: kept in shared entries, looked up on a board of this node. Thread-safe. */
+/** Cluster-wide revocations, stored in replicated entries and looked up in a local index. Thread-safe. */
 public final class ClusterRevocations implements RevocationDesk {
-    /** 100,000 revocations make about 100 a shard: some 30 KiB, half of what a frame should carry. */
+    /** 100,000 revocations give about 100 per shard: 30 KiB, half of what a frame should carry. */
     private static final int SHARDS = 1024;
 
     private static final Duration FORGET_EVERY = Duration.ofMinutes(5);
@@ -36,22 +36,22 @@ public final class ClusterRevocations implements RevocationDesk {
                         FORGET_EVERY, FORGET_EVERY, () -> forgetExpired(system), system.executionContext());
     }
 
-    /** Before the node joins. */
+    /** Call before the node joins. */
     public static ClusterRevocations start(ActorSystem<?> system) {
         return new ClusterRevocations(system);
     }
 
-    /** What requests look up. */
+    /** The index used by requests. */
     public Revocations board() {
         return board;
     }
 
-    /** Completes when this node knows what the members know. */
+    /** Completes when this node has synchronized with the other members. */
     public CompletionStage<Void> whenCaughtUp() {
         return entries.whenCaughtUp();
     }
 
-    /** This node was away, and may have missed some. */
+    /** Resynchronizes after an absence in which revocations may have been missed. */
     public void wasAway() {
         entries.wasAway();
     }
@@ -71,7 +71,7 @@ public final class ClusterRevocations implements RevocationDesk {
         });
     }
 
-    /** One node does it for all; the others see that it is gone. */
+    /** One node deletes expired entries; the deletions replicate to the others. */
     private void forgetExpired(ActorSystem<?> system) {
         Cluster cluster = Cluster.get(system);
         if (cluster.selfMember().address().equals(cluster.state().getLeader())) {

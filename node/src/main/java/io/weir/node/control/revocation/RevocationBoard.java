@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What is revoked, as this node knows it. Any thread reads; one writes. */
+/** The local index of revocations. Single writer, readable from any thread. */
 final class RevocationBoard implements Revocations {
     private final Map<Kind, Map<String, Revocation>> byValue = new EnumMap<>(Kind.class);
     private final ConcurrentSkipListMap<String, Revocation> byId = new ConcurrentSkipListMap<>();
@@ -77,7 +77,7 @@ final class RevocationBoard implements Revocations {
                 .toList();
     }
 
-    /** Exact while nobody writes; good enough for a bound and a metric. */
+    /** Approximate during writes, which suffices for a limit and a metric. */
     int count() {
         int count = 0;
         for (Map<String, Revocation> revoked : byValue.values()) {

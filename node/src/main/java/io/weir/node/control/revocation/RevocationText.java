@@ -8,14 +8,14 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A revocation as it is kept: kind, value, when, until when, by whom, with tabs between. */
+/** The stored form of a revocation, tab-separated: kind, value, time, expiry, author. */
 final class RevocationText {
     private static final int PARTS = 5;
     private static final int ID_BYTES = 12;
 
     private RevocationText() {}
 
-    /** 24 hex digits that follow from what is revoked: revoking the same again changes one entry. */
+    /** 24 hex digits derived from kind and value, so that revoking twice updates one entry. */
     static String id(Kind kind, String value) {
         return HexFormat.of().formatHex(Sha256.of(kind.name() + '\t' + value), 0, ID_BYTES);
     }
@@ -30,7 +30,7 @@ final class RevocationText {
                 revocation.by());
     }
 
-    /** Null when it is none that this version knows. */
+    /** Null if this version does not recognize the format. */
     static @Nullable Revocation parse(String id, String text) {
         String[] parts = text.split("\t", PARTS);
         try {

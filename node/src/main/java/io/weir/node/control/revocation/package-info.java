@@ -1,4 +1,4 @@
-/** What was revoked, on every node. Open {@code ClusterRevocations} first. */
+/** Cluster-wide credential revocation. Start with {@code ClusterRevocations}. */
 @NullMarked
 package io.weir.node.control.revocation;
 

@@ -25,12 +25,12 @@ import org.bouncycastle.crypto.params.HKDFParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secret that the nodes of a cluster share, and what it seals: AES-256-GCM with a key of its own for each purpose
- * (HKDF-SHA-256, RFC 5869). What is sealed reads {@code version, key id, nonce, ciphertext and tag}; version, key id, purpose
- * and name are authenticated with it. With two secrets the first seals and both open.
+ * Encrypts with the shared cluster secret: AES-256-GCM with a key per purpose (HKDF-SHA-256, RFC 5869). The output is
+ * {@code version, key id, nonce, ciphertext and tag}; version, key id, purpose and name are authenticated. With two
+ * secrets, the first encrypts and both decrypt.
  *
- * <p>Nonces are random (96 bits). That is safe for 2^32 seals of one purpose (NIST SP 800-38D §8.3), far more than
- * certificates or ticket keys ever come to.
+ * <p>Nonces are 96 random bits. That is safe for 2^32 messages per purpose (NIST SP 800-38D §8.3), far more than
+ * certificates or ticket keys need.
  */
 public final class ClusterSecret implements Sealing {
     private static final int SECRET_BYTES = 32;
@@ -50,8 +50,8 @@ public final class ClusterSecret implements Sealing {
     }
 
     /**
-     * @param file lines of base64 or hex, the one that seals first; empty lines and those that begin with # do not count
-     * @throws IOException saying what is wrong, without showing what is there
+     * @param file one base64 or hex secret per line, the encrypting one first; blank lines and # comments are ignored
+     * @throws IOException describing the error without quoting the content
      */
     public static ClusterSecret inFile(Path file) throws IOException {
         List<Secret> secrets = new ArrayList<>();
@@ -174,7 +174,7 @@ public final class ClusterSecret implements Sealing {
             this.id = derive(bytes, "weir 1 id", ID_BYTES);
         }
 
-        /** Purposes are words of the code: the map does not grow. */
+        /** Purposes are constants, so the map is bounded. */
         SecretKey key(String purpose) {
             return keys.computeIfAbsent(
                     purpose, word -> new SecretKeySpec(derive(bytes, "weir 1 key " + word, SECRET_BYTES), "AES"));

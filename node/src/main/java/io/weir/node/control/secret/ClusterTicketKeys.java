@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ticket keys of the cluster, in the memory of every node and never on a disk: a key that is gone can read nothing that
- * was recorded. The cluster's leader makes them; should there be two for a moment, one of their keys holds, and tickets of the
- * other cost a handshake. Sealed on the way when there is a cluster secret.
+ * The cluster's TLS ticket keys, held only in memory so that a retired key cannot decrypt recorded traffic. The leader
+ * generates them. If there are briefly two leaders, one key wins and the other's tickets cost a full handshake.
+ * Encrypted in transit if there is a cluster secret.
  */
 public final class ClusterTicketKeys implements TicketKeys {
     private static final String PURPOSE = "ticket-keys";
@@ -37,7 +37,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     private static final String PLAIN = "plain:";
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** So many ticks a node that knows of no keys waits to be told: at first its replicator knows no other to ask. */
+    /** Ticks that a node without keys waits to receive them, since its replicator has no peers at first. */
     private static final int PATIENCE = 12;
 
     private static final int PART = 16;
@@ -69,7 +69,7 @@ public final class ClusterTicketKeys implements TicketKeys {
                 system, LWWRegisterKey.create("weir-ticket-keys"), LWWRegister.create(self, "", (now, nothing) -> 0L));
     }
 
-    /** Follows the cluster's keys, and makes them when this node is the one to do so. */
+    /** Subscribes to the cluster's keys, and generates them while this node is the leader. */
     public static ClusterTicketKeys start(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
         ClusterTicketKeys keys = new ClusterTicketKeys(system, sealing, clock);
         keys.value.follow(register -> keys.took(register.getValue()));
@@ -129,7 +129,7 @@ public final class ClusterTicketKeys implements TicketKeys {
         }
     }
 
-    /** A node that has just come may lead before it was told which keys there are. */
+    /** Reads from a majority first, because a new node may become leader before it has received the keys. */
     private CompletionStage<Reach> rotate() {
         return value.readMajority().thenCompose(known -> value.update(this::rotated));
     }
@@ -139,7 +139,7 @@ public final class ClusterTicketKeys implements TicketKeys {
         return cluster.selfMember().address().equals(cluster.state().getLeader());
     }
 
-    /** Looks at what there is when it comes to it, which may be more than this node has been told. */
+    /** Works on the register's current value, which may be newer than the last notification. */
     private LWWRegister<String> rotated(LWWRegister<String> register) {
         long now = clock.millis();
         TicketRing before = read(register.getValue());
@@ -159,7 +159,7 @@ public final class ClusterTicketKeys implements TicketKeys {
                 : PLAIN + plain;
     }
 
-    /** Tells listeners when time or another node has changed something. */
+    /** Notifies listeners if the keys have changed through time or a remote update. */
     private synchronized void show() {
         long now = clock.millis();
         byte[] issuing = ring.issuing(now).map(TicketRing.Key::secret).orElse(new byte[0]);

@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The vault in distributed data, on the disk of every node. A record is an entry of its own, and an index says which there
- * are, so that what is gossiped stays small.
- */
+/** The vault in durable distributed data. Each record is a separate entry, listed in an index, to keep gossip small. */
 public final class ClusterVault implements Vault {
     private static final String PREFIX = "durable-vault-";
     private static final String REMOVED = "";
@@ -44,11 +41,11 @@ public final class ClusterVault implements Vault {
     private final CopyOnWriteArrayList<Consumer<RecordId>> listeners = new CopyOnWriteArrayList<>();
 
     /**
-     * A record as it is here.
+     * The local copy of a record.
      *
-     * @param sealed empty: it was removed
-     * @param written orders the writes of a record
-     * @param content null when it was removed or does not open here
+     * @param sealed empty if removed
+     * @param written orders the record's writes
+     * @param content null if removed or not decryptable here
      */
     private record Kept(String sealed, long written, byte @Nullable [] content) {
         boolean isThere() {
@@ -68,7 +65,7 @@ public final class ClusterVault implements Vault {
         this.index = new ReplicatedValue<>(system, ORSetKey.create(PREFIX + "index"), ORSet.create());
     }
 
-    /** Follows what the cluster keeps. */
+    /** Subscribes to the cluster's records. */
     public static ClusterVault start(ActorSystem<?> system, Sealing sealing) {
         ClusterVault vault = new ClusterVault(system, sealing);
         vault.index.follow(names -> names.getElements().forEach(name -> vault.follow(RecordId.parse(name))));
@@ -145,7 +142,7 @@ public final class ClusterVault implements Vault {
     private CompletionStage<Reach> write(RecordId id, String sealed) {
         follow(id);
         ReplicatedValue<LWWRegister<String>> value = value(id);
-        // Who wrote it finds it from then on; followers are told a moment later.
+        // The writer reads its own write at once; subscribers are notified shortly after.
         return value.update(register -> register.withValue(self, sealed))
                 .thenCompose(reach -> value.local().thenApply(found -> {
                     found.ifPresent(register -> took(id, register));
@@ -180,7 +177,7 @@ public final class ClusterVault implements Vault {
         }
     }
 
-    /** What was asked for may come in after what was told. */
+    /** A read result may arrive after a newer notification. */
     private synchronized boolean isNews(RecordId id, LWWRegister<String> register) {
         String sealed = register.getValue();
         Kept before = records.get(id);
@@ -203,7 +200,7 @@ public final class ClusterVault implements Vault {
         return content;
     }
 
-    /** After a rotation, one member seals what the former secret sealed, so that it can be dropped. */
+    /** After a rotation, one member re-encrypts old records so that the former secret can be dropped. */
     void sealAgain() {
         Cluster cluster = Cluster.get(system);
         if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
@@ -216,7 +213,7 @@ public final class ClusterVault implements Vault {
         }
     }
 
-    /** Not as a write of now: one that anybody made meanwhile is newer. */
+    /** Does not use the current time as timestamp, so that any concurrent write wins. */
     private void sealAgain(RecordId id, String before, String sealed) {
         LOG.info("{} was encrypted again with the first secret", id);
         value(id)

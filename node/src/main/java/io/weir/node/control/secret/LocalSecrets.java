@@ -16,7 +16,7 @@ public final class LocalSecrets implements Secrets {
     private final Path folder;
     private final Map<String, String> environment;
 
-    /** @param folder from which relative paths count */
+    /** @param folder the base for relative paths */
     public LocalSecrets(Path folder, Map<String, String> environment) {
         this.folder = folder.toAbsolutePath();
         this.environment = Map.copyOf(environment);
@@ -27,7 +27,7 @@ public final class LocalSecrets implements Secrets {
         return ref.kind() == SecretRef.Kind.ENV ? variable(ref) : file(ref);
     }
 
-    /** Where the reference leads, for references to files. */
+    /** The path of a file reference. */
     public Path path(SecretRef ref) {
         return folder.resolve(ref.name());
     }

@@ -8,21 +8,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * What the cluster keeps that is secret: records of at most {@link #MAX_BYTES}, sealed, the same on every node. Of two writes
- * of one record the later one holds. Thread-safe, never blocks.
+ * The cluster's secret store: encrypted, replicated records of at most {@link #MAX_BYTES}. The last write wins.
+ * Thread-safe, never blocks.
  */
 public interface Vault {
     /** In base64 it stays below the 64 KiB that an entry of distributed data may have. */
     int MAX_BYTES = 45 * 1024;
 
-    /** Of all kinds together. */
+    /** The limit across all kinds. */
     int MAX_RECORDS = 2_000;
 
     /**
-     * What names a record.
+     * Identifies a record.
      *
-     * @param kind a word of the code, e.g. {@code uploaded-certificate}
-     * @param name within its kind
+     * @param kind a constant such as {@code uploaded-certificate}
+     * @param name unique within its kind
      */
     record RecordId(String kind, String name) {
         static RecordId parse(String text) {
@@ -36,33 +36,33 @@ public interface Vault {
         }
     }
 
-    /** Whether this node has the secret that it takes to {@link #put}. */
+    /** Whether this node has the cluster secret required by {@link #put}. */
     boolean isPossible();
 
-    /** As this node has it now. Not to be modified. */
+    /** The local copy. Must not be modified. */
     Optional<byte[]> get(RecordId id);
 
-    /** Whether it is here, but was sealed with another secret or has been changed. */
+    /** Whether the record exists but was encrypted with another secret or tampered with. */
     boolean isUnreadable(RecordId id);
 
-    /** The names of a kind that this node knows, sorted. */
+    /** The names of a kind in the local replica, sorted. */
     Set<String> names(String kind);
 
-    /** {@code listener} is told, on any thread, what has changed or gone since. It must not block. */
+    /** Calls {@code listener} on any thread for each later change or removal. It must not block. */
     void onChange(Consumer<RecordId> listener);
 
-    /** The same as {@link #get}, but asks a majority first: for nodes that have just come. */
+    /** Like {@link #get}, but reads from a majority first. For newly joined nodes. */
     CompletionStage<Optional<byte[]>> fetch(RecordId id);
 
-    /** The same, but completes exceptionally with {@link NotReplicated} when no majority answers. */
+    /** Like {@link #fetch}, but fails with {@link NotReplicated} if no majority replies. */
     CompletionStage<Optional<byte[]>> fetchAgreed(RecordId id);
 
     /**
-     * Keeps {@code content}, in place of what was there. Completes when the nodes have it on disk, exceptionally with {@link
-     * NotReplicated} when a majority does not confirm.
+     * Stores or replaces a record. Completes when the nodes have it on disk, or fails with {@link NotReplicated} if no
+     * majority confirms.
      *
      * @throws IllegalStateException unless {@link #isPossible}
-     * @throws IllegalArgumentException when it or the vault is too large
+     * @throws IllegalArgumentException if the record is too large or the vault is full
      */
     CompletionStage<Reach> put(RecordId id, byte[] content);
 

@@ -1,7 +1,4 @@
-/**
- * What this node keeps to itself: where secrets are read from, and how they are sealed. Sees {@code state}. Open {@link
- * io.weir.node.control.secret.LocalSecrets} first.
- */
+/** Reads, encrypts and stores secrets. Depends on {@code state}. Start with {@link io.weir.node.control.secret.LocalSecrets}. */
 @NullMarked
 package io.weir.node.control.secret;
 

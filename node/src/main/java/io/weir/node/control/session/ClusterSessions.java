@@ -29,7 +29,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.jspecify.annotations.Nullable;
 
-/** Learned sessions over the cluster: a cache on this node, the truth at sharded owners. */
+/** Cluster-wide learned sessions: a local cache in front of authoritative sharded owners. */
 public final class ClusterSessions implements SessionDesk, SessionQuery {
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
     private static final int MAX_CACHED = 200_000;
@@ -59,10 +59,10 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
     }
 
     /**
-     * Blocks while it reads {@code file}.
+     * Blocks while reading {@code file}.
      *
-     * @param idleMillis the idle timeout of an upstream's learned sessions, by upstream name
-     * @param file where this node's part is kept over a restart; need not be there
+     * @param idleMillis the session idle timeout by upstream name
+     * @param file persists this node's sessions across restarts; need not exist
      */
     public static ClusterSessions start(ActorSystem<?> system, ToLongFunction<String> idleMillis, Path file) {
         ClusterSessions sessions = new ClusterSessions(system, idleMillis, SessionFile.open(file));
@@ -79,7 +79,7 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
         return sessions;
     }
 
-    /** Also done every minute, for a node that is killed. Blocks. */
+    /** Also runs every minute, in case the node is killed. Blocks. */
     public void save() {
         file.save(cache, System.nanoTime(), System.currentTimeMillis());
     }
@@ -89,7 +89,7 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
         return cache.useUndoubted(new SessionKey(upstream, key), System.nanoTime());
     }
 
-    /** An endpoint takes clients again that had lost them. */
+    /** Called when an endpoint that had lost its clients becomes usable again. */
     public void returning(EndpointStatus endpoint) {
         cache.doubt(endpoint.upstream(), endpoint.endpoint());
     }
@@ -116,7 +116,7 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
         });
     }
 
-    /** While the owner is missing, what this node remembers is the best there is. */
+    /** Falls back to the local cache while the owner is unavailable. */
     private String withoutOwner(SessionKey session, String proposed, @Nullable String lost) {
         String remembered = cache.use(session, System.nanoTime());
         return remembered == null || remembered.equals(lost) ? proposed : remembered;

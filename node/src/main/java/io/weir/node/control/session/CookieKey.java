@@ -11,7 +11,7 @@ import java.util.Comparator;
  * @param secret base64url
  */
 record CookieKey(String id, long issuedSeconds, String secret) {
-    /** Every node that knows the same keys signs with the same one. */
+    /** A total order, so that nodes with the same keys sign with the same one. */
     static final Comparator<CookieKey> NEWEST_LAST =
             Comparator.comparingLong(CookieKey::issuedSeconds).thenComparing(CookieKey::id);
 

@@ -13,11 +13,11 @@ import org.apache.pekko.cluster.ddata.ORSet;
 import org.apache.pekko.cluster.ddata.ORSetKey;
 
 /**
- * The cookie secrets, in durable distributed data: made once by whoever finds none, used by all. Two nodes that start
- * at the same moment may each make one; both are kept, the newest signs, so no cookie becomes invalid.
+ * Cookie signing keys in durable distributed data, created by the first node that finds none. If two nodes create one
+ * concurrently, both are kept and the newest signs, so no cookie becomes invalid.
  */
 public final class CookieKeys {
-    /** Durable: the prefix is bound to disk in the node's settings. */
+    /** The node settings make keys with this prefix durable. */
     private static final Key<ORSet<String>> KEY = ORSetKey.create("durable-cookie-keys");
 
     private static final Duration RETRY = Duration.ofSeconds(2);

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The assignments this node has seen, so that a request of a known session asks nobody. Thread-safe. */
+/** Caches assignments, so that requests of known sessions need no remote call. Thread-safe. */
 final class SessionCache {
     private final int capacity;
     private final ConcurrentHashMap<SessionKey, Entry> entries = new ConcurrentHashMap<>();
@@ -28,7 +28,7 @@ final class SessionCache {
         return entry == null ? null : entry.endpoint;
     }
 
-    /** The same, but null also where another node may have moved the session: its endpoint had lost its clients. */
+    /** Also returns null if the endpoint had lost its clients, since another node may have moved the session. */
     @Nullable
     String useUndoubted(SessionKey key, long nowNanos) {
         Entry entry = used(key, nowNanos);
@@ -48,7 +48,7 @@ final class SessionCache {
         return entry;
     }
 
-    /** Sessions of an endpoint that takes clients again: their owners know whether they are still its own. */
+    /** Marks the sessions of a recovered endpoint for revalidation with their owners. */
     void doubt(String upstream, String endpoint) {
         entries.forEach((key, entry) -> {
             if (entry.endpoint.equals(endpoint) && key.upstream().equals(upstream)) {
@@ -91,7 +91,7 @@ final class SessionCache {
         return found;
     }
 
-    /** @param each told of each assignment, and for how many milliseconds it has not been used */
+    /** @param each receives each assignment and its idle time in milliseconds */
     void forEach(long nowNanos, ObjLongConsumer<Session> each) {
         entries.forEach((key, entry) -> {
             if (!entry.isIdle(nowNanos)) {
@@ -104,7 +104,7 @@ final class SessionCache {
         return entries.size();
     }
 
-    /** The owner keeps the truth, so any victim will do: it only costs that session one question. */
+    /** The owner is authoritative, so evicting any entry costs only one query. */
     private void dropAny() {
         Iterator<SessionKey> victim = entries.keySet().iterator();
         if (victim.hasNext()) {

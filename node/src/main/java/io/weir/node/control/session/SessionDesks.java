@@ -15,13 +15,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
-/** The actor that speaks for this node's session cache: tells owners what is used, answers recalls, remembers what the owners decide. */
+/** The actor for this node's session cache: reports usage to owners, replies to recalls and caches the owners' decisions. */
 final class SessionDesks {
     static final ServiceKey<SessionDeskMessage> KEY = ServiceKey.create(SessionDeskMessage.class, "weir-session-desk");
 
     private static final Duration TELL_USED = Duration.ofSeconds(1);
 
-    /** What the desk understands. */
     sealed interface Command {}
 
     record Wire(SessionDeskMessage message) implements Command {}

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sessions that this node remembered when it ended: what it proposes to their owners, who decide. Keys may be what clients
- * prove themselves with, so the file has only salted hashes of them. Thread-safe.
+ * Persists this node's sessions, to propose them to their owners after a restart. Keys may be credentials, so only
+ * salted hashes are stored. Thread-safe.
  */
 final class SessionFile {
     private static final Logger LOG = LoggerFactory.getLogger(SessionFile.class);
@@ -55,7 +55,7 @@ final class SessionFile {
         this.before = before;
     }
 
-    /** Reads what is there. A file that is damaged is reported and counts as empty: its clients begin new sessions. */
+    /** Loads the file. A corrupt one is reported and treated as empty, so its clients start new sessions. */
     static SessionFile open(Path file) {
         Map<Mark, Remembered> before = new ConcurrentHashMap<>();
         byte[] salt = new byte[SALT_BYTES];
@@ -92,7 +92,7 @@ final class SessionFile {
         return remembered == null || remembered.isOver(nowMillis) ? null : remembered.endpoint;
     }
 
-    /** Writes what {@code cache} has, and what nobody has asked for since the start. Blocks. */
+    /** Writes {@code cache} plus the loaded sessions not used since startup. Blocks. */
     synchronized void save(SessionCache cache, long nowNanos, long nowMillis) {
         before.values().removeIf(remembered -> remembered.isOver(nowMillis));
         Map<Mark, Remembered> all = new HashMap<>(before);

@@ -22,9 +22,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 
 /**
- * The owner of one session partition. A new owner first recalls what the nodes have cached, bounded in time, and only
- * then answers: so a crash of the former owner moves no session that anybody still uses. An assignment is answered when
- * another node remembers it as well, so that it outlives the crash of any one node.
+ * The owner of one session partition. A new owner first collects the nodes' cached sessions, with a timeout, so that
+ * its predecessor's crash moves no active session. It confirms an assignment once another node has a copy, so that it
+ * survives any single crash.
  */
 final class SessionPartition {
     static final int MAX_SESSIONS = 100_000;
@@ -168,7 +168,7 @@ final class SessionPartition {
         return new SessionMessage.Session(key.upstream(), key.key(), held.endpoint(), idleMillis);
     }
 
-    /** Under a number of its own; whether there is another node at all. */
+    /** Replicates the session under a new sequence number. Returns whether there is any other node. */
     private boolean tellOthers(SessionMessage.Session session) {
         told++;
         boolean somebody = false;

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Whether a node has what the others have. Thread-safe. */
+/** Tracks whether this node is in sync with the others. Thread-safe. */
 final class CatchUp {
     private static final int NEVER = -1;
 
@@ -20,12 +20,12 @@ final class CatchUp {
         return first.minimalCompletionStage();
     }
 
-    /** The node was away: what was read before, or is being read, does not count. */
+    /** Invalidates completed and running reads after an absence. */
     void wasAway() {
         absences.incrementAndGet();
     }
 
-    /** @return what is read from now on, for {@link #end} */
+    /** @return a token for the read that starts now, to pass to {@link #end} */
     int begin() {
         return absences.get();
     }
@@ -35,7 +35,7 @@ final class CatchUp {
         first.complete(null);
     }
 
-    /** The others are out of sight. */
+    /** Contact with the other nodes was lost. */
     void lost() {
         covered = NEVER;
     }

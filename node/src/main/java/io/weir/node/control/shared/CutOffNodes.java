@@ -30,11 +30,11 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * Nodes that were removed because they could not be reached. They may serve on without hearing of any change, until they are members
- * again or have ended; that is looked at when somebody asks. The same on every node, and kept over restarts. Thread-safe.
+ * Nodes removed for being unreachable. They may keep serving stale state until they rejoin or stop, which is checked on
+ * demand. Replicated and durable. Thread-safe.
  */
 public final class CutOffNodes implements Extension {
-    /** Less than a change waits for members. */
+    /** Shorter than the time a change waits for confirmations. */
     private static final Duration PROBE_BOUND = Duration.ofMillis(800);
 
     private static final Id ID = new Id();
@@ -77,7 +77,7 @@ public final class CutOffNodes implements Extension {
         system.systemActorOf(watch, "weir-cut-off-watch", Props.empty());
     }
 
-    /** Begins to watch with the first call: before the node joins. */
+    /** The first call starts watching; make it before the node joins. */
     public static CutOffNodes get(ActorSystem<?> system) {
         return system.registerExtension(ID);
     }
@@ -107,7 +107,7 @@ public final class CutOffNodes implements Extension {
         return new HostPort(address.host().get(), (Integer) address.port().get());
     }
 
-    /** Their names, in order. Takes up to a second where one cannot be reached. */
+    /** The sorted node names. Takes up to a second if a node is unreachable. */
     public CompletionStage<List<String>> names() {
         if (known.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
@@ -129,7 +129,7 @@ public final class CutOffNodes implements Extension {
                 .thenApply(done -> left(over));
     }
 
-    /** Whoever asked knows that nodes of that name have ended; whether there were any. */
+    /** Drops nodes of this name that the caller has confirmed as stopped. Returns whether there were any. */
     public boolean forget(String name) {
         List<String> gone = known.entrySet().stream()
                 .filter(node -> node.getValue().name.equals(name))
@@ -158,7 +158,7 @@ public final class CutOffNodes implements Extension {
         return names.stream().distinct().sorted().toList();
     }
 
-    /** Where the machine replies that nothing listens there, the process is over; where nobody replies, it may go on. Blocks. */
+    /** A refused connection means that the process has exited; without a reply it may still run. Blocks. */
     public static boolean hasEnded(HostPort there) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(there.host(), there.port()), (int) PROBE_BOUND.toMillis());

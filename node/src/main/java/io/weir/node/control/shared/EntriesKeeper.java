@@ -30,8 +30,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
- * Follows the shards on one node and passes on what changes. A node that has just become a member, or sees most of the
- * others again, first reads every shard from a majority: only then has it caught up.
+ * Subscribes to all shards and reports changes. After joining or regaining a majority, a node has caught up only once
+ * it has read every shard from a majority.
  */
 final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     private static final Duration READ_BOUND = Duration.ofSeconds(5);
@@ -39,10 +39,10 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
-    /** Who asked for an entry has given up long before. */
+    /** By then the requester has long timed out. */
     private static final Duration AWAIT_BOUND = Duration.ofSeconds(5);
 
-    /** So many shards are read at a time: on a busy machine each reply takes long, however little there is to read. */
+    /** Shards read concurrently. On a busy machine each reply is slow, however small. */
     private static final int READS = 128;
 
     private final EntryShards shards;
@@ -60,7 +60,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     private int look;
     private int begun;
     private boolean readsOthers;
-    /** So many others still have to hold the same; and so many may hold something else. */
+    /** Matching replies still needed; the next field is the mismatches still tolerated. */
     private int same;
 
     private int different;
@@ -130,7 +130,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
 
     private void asked(EntryMessage message) {
         if (message instanceof EntryMessage.Compare compare) {
-            // Who does not know everything itself cannot confirm anything.
+            // A node that has not caught up cannot confirm a match.
             boolean equal = catchUp.done() && compare.digest() == digest();
             compare.replyTo().tell(new EntryMessage.Compared(compare.look(), equal));
         } else if (message instanceof Await await && !answered(await)) {
@@ -185,7 +185,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
         connected = now;
     }
 
-    /** @param others from a majority, else what this node's own replicator has */
+    /** @param others read from a majority instead of the local replica */
     private void read(boolean others) {
         look++;
         readsOthers = others;
@@ -199,8 +199,8 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     }
 
     /**
-     * Nearly always the others hold the same: then one message to each replaces reading every shard from them, which takes seconds on a
-     * machine that has no time.
+     * Compares digests first. They nearly always match, so one message per node replaces reading every shard, which
+     * takes seconds on a busy machine.
      */
     private void compare() {
         int members = 0;
@@ -212,7 +212,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
                 able.add(member);
             }
         }
-        same = members / 2; // with this node a majority
+        same = members / 2; // a majority, counting this node
         different = able.size() - same;
         comparing = true;
         if (same == 0) {
@@ -260,7 +260,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
         catchUp.end(begun);
     }
 
-    /** On the smaller side of a partition there may be changes that this node does not hear of. */
+    /** The minority side of a partition may miss changes. */
     private boolean seesMost() {
         int all = 0;
         int seen = 0;
@@ -286,7 +286,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
         }
     }
 
-    /** What was asked before this node lost sight of the others says nothing of what has changed meanwhile. */
+    /** Ignores results of reads started before contact was lost, since they may be stale. */
     private void found(EntriesCommand.Found found) {
         if (found.look() != look) {
             return;

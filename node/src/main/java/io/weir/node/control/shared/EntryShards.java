@@ -8,8 +8,8 @@ import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
 
 /**
- * Over which keys of distributed data the entries are spread: each stays far below a frame, however many entries there
- * are. The number of shards belongs to the data on disk and must not change.
+ * Spreads entries over distributed data keys, keeping each far below the frame size. The shard count is part of the
+ * on-disk format and must not change.
  */
 final class EntryShards {
     private final List<Key<LWWMap<String, String>>> keys = new ArrayList<>();
@@ -22,7 +22,7 @@ final class EntryShards {
         }
     }
 
-    /** The name of the actor that hears other nodes, on each node. */
+    /** The name of each node's actor for remote messages. */
     String wire() {
         return wire;
     }
@@ -35,7 +35,7 @@ final class EntryShards {
         return keys.get(shard);
     }
 
-    /** Which one a key belongs to. */
+    /** The shard number of a key. */
     int numbered(String keyId) {
         return Integer.parseInt(keyId.substring(keyId.lastIndexOf('-') + 1));
     }

@@ -15,8 +15,8 @@ import org.apache.pekko.cluster.ddata.Replicator;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * Finds out which members have a change of distributed data: a write that was not confirmed by all does not name them. Nodes of every
- * release reply, since it is their replicators that are asked.
+ * Determines which members have a distributed data change, which a partly confirmed write does not report. Queries
+ * their replicators directly, so it works with every release.
  */
 public final class MemberCopies {
     private static final Duration BOUND = Duration.ofSeconds(1);
@@ -24,7 +24,7 @@ public final class MemberCopies {
     private MemberCopies() {}
 
     /**
-     * The nodes whose copy has the change, and those that did not say so within a second.
+     * The nodes that have the change, and those that did not confirm within a second.
      *
      * @param stored whether this node has written the change
      */

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * Cuts lists so that each part fits into one message between nodes. Artery drops what is larger than its frame
- * ({@code maximum-frame-size}, 256 KiB), and the sender is not told.
+ * Splits lists into parts that each fit in one cluster message. Artery silently drops messages larger than {@code
+ * maximum-frame-size} (256 KiB).
  */
 public final class MessageParts {
-    /** Of the items; the rest of the frame is for the envelope. */
+    /** The budget for items; the rest of the frame is for the envelope. */
     public static final int MAX_BYTES = 224 * 1024;
 
-    /** Names, numbers and frames of an item's fields in CBOR. */
+    /** CBOR overhead per item: field names, numbers and framing. */
     private static final int FIELDS = 80;
 
     private MessageParts() {}
@@ -47,7 +47,7 @@ public final class MessageParts {
         return to;
     }
 
-    /** What a text takes in UTF-8, or a little more. */
+    /** An upper bound on the text's UTF-8 length. */
     public static int bytes(String text) {
         int bytes = 0;
         for (int i = 0; i < text.length(); i++) {

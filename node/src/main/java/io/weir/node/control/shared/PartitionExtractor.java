@@ -5,14 +5,13 @@ import java.util.function.ToIntFunction;
 import org.apache.pekko.cluster.sharding.typed.ShardingMessageExtractor;
 
 /**
- * Tells sharding which partition a message is for. The envelope is a wire type of our own, so that the partition's number
- * travels with the message. Thread-safe.
+ * Routes messages to partitions. The envelope is our own wire type, so that the partition number travels with the
+ * message. Thread-safe.
  *
  * @param <E> the envelope
- * @param <C> what the partition's actor understands
+ * @param <C> the partition actor's protocol
  */
 public final class PartitionExtractor<E, C> extends ShardingMessageExtractor<E, C> {
-    /** Sharding places so many partitions together. */
     public static final int PARTITIONS_PER_SHARD = 4;
 
     private final ToIntFunction<E> partition;

@@ -1,11 +1,11 @@
 package io.weir.node.control.shared;
 
-/** Who has confirmed a write (and has it on disk, if it is durable). The others get it by gossip, within a second or so. */
+/** Which nodes confirmed a write (on disk, if durable). The rest receive it by gossip in about a second. */
 public enum Reach {
     EVERY_NODE,
     MAJORITY;
 
-    /** What holds for both of two writes. */
+    /** The weaker of the two. */
     public Reach and(Reach other) {
         return this == EVERY_NODE ? other : this;
     }

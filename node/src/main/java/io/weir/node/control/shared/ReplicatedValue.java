@@ -20,26 +20,26 @@ import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 
-/** One key of distributed data: read, changed, followed. Thread-safe, never blocks. */
+/** Reads, updates and subscribes to one distributed data key. Thread-safe, never blocks. */
 public final class ReplicatedValue<D extends ReplicatedData> {
-    /** How long all nodes, then a majority, have to answer. */
+    /** Timeout for replies from all nodes, and then from a majority. */
     private static final Duration BOUND = Duration.ofMillis(1500);
 
-    /** The replicator answers within its own bound; this one is for a system that is ending. */
+    /** The replicator has its own timeout; this one covers an actor system that is shutting down. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final ActorSystem<?> system;
     private final Key<D> key;
     private final D initial;
 
-    /** @param initial what the value is where nobody has written it */
+    /** @param initial the value before the first write */
     public ReplicatedValue(ActorSystem<?> system, Key<D> key, D initial) {
         this.system = system;
         this.key = key;
         this.initial = initial;
     }
 
-    /** {@code listener} is told the value that this node has, if any, and each later one; one call at a time. */
+    /** Calls {@code listener} with the local value, if any, and each later one; one call at a time. */
     public void follow(Consumer<D> listener) {
         Behavior<Replicator.SubscribeResponse<D>> behavior = Behaviors.receiveMessage(response -> {
             if (response instanceof Replicator.Changed<D> changed) {
@@ -96,13 +96,13 @@ public final class ReplicatedValue<D extends ReplicatedData> {
                 system.scheduler());
     }
 
-    /** The newest that a majority has, or what this node has when no majority answers. */
+    /** Reads from a majority, falling back to the local replica. */
     public CompletionStage<Optional<D>> read() {
         return get(new Replicator.ReadMajority(BOUND))
                 .thenCompose(most -> isAnswer(most) ? CompletableFuture.completedFuture(value(most)) : local());
     }
 
-    /** The newest that a majority has; this node has it from then on. Completes exceptionally when no majority answers. */
+    /** Reads from a majority and updates the local replica. Fails if no majority replies. */
     public CompletionStage<Optional<D>> readMajority() {
         return get(new Replicator.ReadMajority(BOUND)).thenApply(most -> {
             if (!isAnswer(most)) {
@@ -116,7 +116,7 @@ public final class ReplicatedValue<D extends ReplicatedData> {
         return response instanceof Replicator.GetSuccess<?> || response instanceof Replicator.NotFound<?>;
     }
 
-    /** What this node has. */
+    /** Reads the local replica. */
     public CompletionStage<Optional<D>> local() {
         return get(Replicator.readLocal()).thenApply(this::value);
     }

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.cluster.ddata.LWWMap;
 
-/** What a node knows of one shard. It never forgets: what comes late, and is older than what is known, changes nothing. */
+/** The local copy of one shard. Updates are merged, so a late, older one changes nothing. */
 final class ShardContent {
     private LWWMap<String, String> known = LWWMap.create();
     private Map<String, String> entries = Map.of();
@@ -15,12 +15,12 @@ final class ShardContent {
         return entries.getOrDefault(id, "");
     }
 
-    /** The same for the same entries; of several shards it may be added up. */
+    /** Equal for equal entries. Digests of several shards may be summed. */
     long digest() {
         return digest;
     }
 
-    /** The order does not count. Each entry is spread over all bits by the finalizer of SplitMix64, so that sums hardly ever meet. */
+    /** Order-independent. Each entry is mixed with the SplitMix64 finalizer to make collisions unlikely. */
     private static long digestOf(Map<String, String> entries) {
         long sum = 0;
         for (Map.Entry<String, String> entry : entries.entrySet()) {
@@ -34,7 +34,7 @@ final class ShardContent {
         return sum;
     }
 
-    /** @return what is different now, by id; an empty text: the entry is gone */
+    /** @return the changed entries by id; an empty text means removed */
     Map<String, String> learn(LWWMap<String, String> news) {
         known = known.merge(news);
         Map<String, String> now = known.getEntries();

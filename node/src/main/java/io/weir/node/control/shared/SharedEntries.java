@@ -29,11 +29,11 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Entries, each an id and a short text, the same on every node and on every node's disk. A change says how far it has
- * come: it is written to all replicas, and every member is asked whether it has it in force. Thread-safe, never blocks.
+ * A durable, replicated map from ids to short texts. A change is written to all replicas, and its result lists the
+ * members that have applied it. Thread-safe, never blocks.
  */
 public final class SharedEntries {
-    /** Far longer: the replicator always says something, and who does not wait for it does not know what holds. */
+    /** Generous: the replicator always replies, and timing out first would leave the outcome unknown. */
     private static final Duration ASK_BOUND = Duration.ofSeconds(10);
 
     private static final String NAME_ROLE = "name:";
@@ -56,17 +56,17 @@ public final class SharedEntries {
                 system.settings().config().getDuration("pekko.cluster.distributed-data.weir.confirm-within");
     }
 
-    /** Told of what has changed since, and at first of all there is. One thread at a time. */
+    /** Receives all existing entries, then each change. One thread at a time. */
     public interface Listener {
-        /** @param texts by id; an empty text: the entry is gone */
+        /** @param texts by id; an empty text means removed */
         void changed(Map<String, String> texts);
     }
 
     /**
-     * Starts this node's part; before the node joins, so that the others find it.
+     * Call before the node joins, so that the others can find it.
      *
      * @param name part of the keys on disk
-     * @param shards over so many keys the entries are spread: about 100 entries of 300 bytes each are well
+     * @param shards number of keys; aim for about 100 entries of 300 bytes in each
      */
     public static SharedEntries start(ActorSystem<?> system, String name, int shards, Listener listener) {
         EntryShards keys = new EntryShards(name, shards);
@@ -86,18 +86,18 @@ public final class SharedEntries {
         return change(id, "", entries -> entries.remove(self, id));
     }
 
-    /** Completes with whether most members have it on disk; the others get it by gossip. */
+    /** Completes with whether a majority has the entry on disk; the others get it by gossip. */
     public CompletionStage<Boolean> add(String id, String text) {
         return update(id, new Replicator.WriteMajority(confirmWithin), entries -> entries.put(self, id, text))
                 .handle((response, failure) -> response instanceof Replicator.UpdateSuccess<?>);
     }
 
-    /** For what may be lost: the others learn it by and by. */
+    /** A best-effort local write that spreads by gossip. */
     public void mention(String id, String text) {
         update(id, Replicator.writeLocal(), entries -> entries.put(self, id, text));
     }
 
-    /** Drops what nobody needs any more; the others learn it by and by. */
+    /** Removes obsolete entries locally; the removal spreads by gossip. */
     public void forget(Collection<String> ids) {
         ids.stream().collect(Collectors.groupingBy(shards::of)).forEach((shard, gone) -> {
             DistributedData.get(system)
@@ -124,7 +124,7 @@ public final class SharedEntries {
         return catchUp.done();
     }
 
-    /** This node was away: it has not caught up until it has read everything again. */
+    /** Marks the node as out of sync after an absence, until it has reread everything. */
     public void wasAway() {
         catchUp.wasAway();
         keeper.tell(EntriesCommand.Own.READ_AGAIN);
@@ -189,7 +189,7 @@ public final class SharedEntries {
                 .toList();
     }
 
-    /** Those that take traffic now or may soon: who joins is asked too, so that nothing falls between. */
+    /** Members that take traffic or soon may. Joining ones are included so that they miss no change. */
     private static List<Member> members(ActorSystem<?> system) {
         List<Member> members = new ArrayList<>();
         Cluster.get(system).state().getMembers().forEach(member -> {
@@ -209,16 +209,16 @@ public final class SharedEntries {
     }
 
     /**
-     * Asks all members whether they know of a change; when they have answered, those that have joined meanwhile, until there are none.
-     * Who joins reads what there is from a majority: it may have read before these heard of the change.
+     * Polls all members for a change, then any that joined meanwhile, until there are no new ones. A joining node may
+     * have read from a majority before the change reached it.
      */
     static final class Roll {
         private Roll() {}
 
         /**
-         * @param members those that there are now
+         * @param members supplies the current members
          * @param ask never completes exceptionally
-         * @return the answer of each
+         * @return each member's reply
          */
         static <M> CompletableFuture<Map<M, Boolean>> call(
                 Supplier<? extends Collection<M>> members, Function<M, CompletableFuture<Boolean>> ask) {

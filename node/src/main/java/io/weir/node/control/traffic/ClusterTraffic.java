@@ -29,8 +29,8 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Asks every member what it has counted. What a node told last is kept in memory: asked for every minute, so that all but the
- * last minute of a node that died is still told. Thread-safe.
+ * Collects traffic counts from all members. Reports are also fetched and cached every minute, so a dead node loses at
+ * most its last minute. Thread-safe.
  */
 public final class ClusterTraffic implements TrafficDesk {
     private static final String WIRE = "weir-traffic-wire";
@@ -46,7 +46,7 @@ public final class ClusterTraffic implements TrafficDesk {
         this.system = system;
     }
 
-    /** Before the node joins. */
+    /** Call before the node joins. */
     public static ClusterTraffic start(ActorSystem<?> system, VersionCallers own) {
         ClusterTraffic traffic = new ClusterTraffic(system);
         system.systemActorOf(wire(own), WIRE, Props.empty());
@@ -64,7 +64,7 @@ public final class ClusterTraffic implements TrafficDesk {
     }
 
     private static Told told(VersionCallers own) {
-        // Those that called last come first.
+        // Most recent callers first.
         List<TrafficMessage.Caller> callers = own.callers().stream()
                 .map(caller -> new TrafficMessage.Caller(
                         caller.version(),

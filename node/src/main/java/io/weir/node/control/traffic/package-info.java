@@ -1,7 +1,4 @@
-/**
- * Who calls which version, told by all nodes to the one that is asked. Open {@link
- * io.weir.node.control.traffic.ClusterTraffic}.
- */
+/** Aggregates the callers of each API version across nodes. Start with {@link io.weir.node.control.traffic.ClusterTraffic}. */
 @NullMarked
 package io.weir.node.control.traffic;
 

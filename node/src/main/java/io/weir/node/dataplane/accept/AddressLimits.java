@@ -9,8 +9,8 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one address may do at a listener. All are counted, also while there is no limit, so that one that is set later finds
- * the right numbers. Thread-safe.
+ * Per-address connection limits of a listener. Connections are counted even without a limit, so that one added later
+ * starts from correct counts. Thread-safe.
  */
 final class AddressLimits {
     private final ListenerGate gate;
@@ -21,7 +21,7 @@ final class AddressLimits {
         this.addresses = addresses;
     }
 
-    /** Null: the connection is taken on, and counted until it is closed where there was a place for its address. */
+    /** Returns null if admitted. The connection then counts until closed, unless the address table is full. */
     @Nullable
     ConnectionRefusal admit(Channel connection, InetAddress address) {
         long now = System.nanoTime();

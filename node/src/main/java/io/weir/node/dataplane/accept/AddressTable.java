@@ -6,12 +6,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many connections each address has at one listener of this node, over all its loops; IPv6 by /64, which is what one
- * customer has. Asked once a connection, never for a request. What has left is forgotten at once, or, while it matters how
- * lately it came, by those that come after it: each looks at two. Thread-safe, without a lock that is held for long.
+ * Connection counts per client address for one listener, across all loops. IPv6 is grouped by /64, one customer's
+ * allocation. Consulted once per connection, never per request. An idle entry is removed at once or, while its rate
+ * state matters, by later connections, which each check two. Thread-safe; locks are held only briefly.
  */
 final class AddressTable {
-    /** More addresses at once are not told apart: what has no place here is not refused. */
+    /** Addresses beyond this number are admitted untracked. */
     static final int MAX = 131_072;
 
     private static final int LOOKED_AT = 2;
@@ -28,7 +28,7 @@ final class AddressTable {
         this.most = most;
     }
 
-    /** The visitor from there; null when there is no place for another. It may have retired when it is asked to enter. */
+    /** The address's entry, or null if the table is full. It may be retired before the caller enters it. */
     @Nullable
     Visitor of(InetAddress address, long now) {
         forget(now);
@@ -42,7 +42,7 @@ final class AddressTable {
         return other == null ? fresh : other;
     }
 
-    /** Upper half of an IPv6 address; IPv4 where no network of IPv6 is. */
+    /** The upper half of an IPv6 address. IPv4 maps to a range that no IPv6 network uses. */
     static Long key(byte[] address) {
         long key = address.length == 4 ? 0xffffL : 0;
         for (int i = 0; i < Math.min(address.length, 8); i++) {
@@ -51,14 +51,14 @@ final class AddressTable {
         return key;
     }
 
-    /** A connection of the visitor is closed, or was not taken on. */
+    /** Called when a connection is closed or rejected. */
     void leave(Visitor visitor, long now) {
         if (visitor.leave() && !drop(visitor, now)) {
             queue(visitor);
         }
     }
 
-    /** It has retired: whoever finds it so may take it out. */
+    /** Removes a retired entry. Any thread that finds one may do so. */
     void remove(Visitor retired) {
         visitors.remove(retired.key, retired);
     }
@@ -85,12 +85,12 @@ final class AddressTable {
             }
             visitor.unqueue();
             if (!visitor.isOpen() && !drop(visitor, now)) {
-                queue(visitor); // it has to be remembered for a while yet
+                queue(visitor); // must be retained a while longer
             }
         }
     }
 
-    /** Addresses that are told apart now. */
+    /** Number of tracked addresses. */
     long size() {
         return visitors.mappingCount();
     }

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the sockets of a listener, without accepting yet. Blocks: never on a loop. */
+/** Opens a listener's sockets without accepting yet. Blocks; never call on an event loop. */
 final class Binder {
     private static final int BACKLOG = 4096;
 
@@ -49,7 +49,7 @@ final class Binder {
         return bind(listener, new ListenerGate(listener, tls), null);
     }
 
-    /** @param secured what connections are secured with that the gate knows nothing of; null: nothing */
+    /** @param secured TLS configured outside the gate; null for none */
     BoundListener bind(Listener listener, ListenerGate gate, @Nullable Supplier<SslContext> secured) {
         InetSocketAddress address = address(listener);
         AddressLimits limits = new AddressLimits(gate, new AddressTable());
@@ -92,7 +92,7 @@ final class Binder {
                         + message;
     }
 
-    /** Sockets that share a port would share it with another process of the same user as well, without a word. */
+    /** With SO_REUSEPORT the port would silently be shared with another process of the same user. */
     private static void requireFree(InetSocketAddress address) throws IOException {
         if (address.getPort() == 0) {
             return;
@@ -175,8 +175,8 @@ final class Binder {
     }
 
     /**
-     * Stands at a listening socket and decides about each connection by its address, as soon as it is accepted: before a loop is
-     * given it, before a byte is read, before TLS. One for each socket; only on its loop.
+     * Admits or rejects each connection by address right after accept, before loop assignment, reading or TLS. One per
+     * listening socket; confined to its loop.
      */
     private static final class AcceptGuard extends ChannelInboundHandlerAdapter {
         private final ListenerGate gate;
@@ -203,13 +203,13 @@ final class Binder {
             context.fireChannelRead(message);
         }
 
-        /** Null: it is taken on. */
+        /** Null if admitted. */
         private @Nullable ConnectionRefusal refusal(Channel connection, InetAddress peer) {
             boolean stranger = gate.terms().proxied() && !gate.trusts(peer);
             return stranger ? ConnectionRefusal.PROXY_PROTOCOL : limits.admit(connection, peer);
         }
 
-        /** Nothing is said and nothing stays behind: no bytes, no state of the kernel. */
+        /** Closes with RST, sending no data and leaving no kernel state. */
         private static void reset(Channel connection) {
             connection.config().setOption(ChannelOption.SO_LINGER, 0);
             connection.unsafe().closeForcibly();

@@ -19,17 +19,17 @@ record BoundListener(HostPort address, ListenerGate gate, List<Channel> sockets)
         sockets = List.copyOf(sockets);
     }
 
-    /** Where it really listens. */
+    /** The bound address. */
     InetSocketAddress local() {
         return (InetSocketAddress) sockets.get(0).localAddress();
     }
 
-    /** What was connected while the revision was staged is taken on now. */
+    /** Starts accepting, including connections that queued during staging. */
     void accept() {
         sockets.forEach(socket -> socket.config().setAutoRead(true));
     }
 
-    /** Its loops are done with the sockets when it returns. Blocks for a moment: never on a loop. */
+    /** Returns once the loops have closed the sockets. Blocks briefly; never call on an event loop. */
     void close() {
         List<ChannelFuture> closing = sockets.stream().map(Channel::close).toList();
         closing.forEach(one -> one.awaitUninterruptibly(CLOSING_MILLIS));

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What takes in the other nodes: a listener that no document has, and its only route. */
+/** The internal listener for other nodes, and its only route. */
 public final class Door {
     private static final String NAME = "weir-peers";
     private static final int HEAD_BYTES = 128 * 1024;
@@ -37,7 +37,7 @@ public final class Door {
                 Listener.USUAL_PROTOCOLS);
     }
 
-    /** All is answered by {@code doorkeeper}. */
+    /** A route on which {@code doorkeeper} responds to every request. */
     public static RoutePlan route(Filter doorkeeper) {
         return new RoutePlan(
                 0,

@@ -29,14 +29,14 @@ public final class ListenerSet {
     private @Nullable BoundListener door;
     private boolean closed;
 
-    /** What makes a listener the same in another revision: its address; its name where the system chooses the port. */
+    /** A listener's identity across revisions: its address, or its name if the port is 0. */
     private record Place(HostPort address, String name) {
         static Place of(Listener listener) {
             return new Place(listener.address(), listener.address().port() == 0 ? listener.name() : "");
         }
     }
 
-    /** @param portOffset added to each listener's port, but 0 */
+    /** @param portOffset added to each nonzero listener port */
     public ListenerSet(List<LoopTraffic> traffic, int portOffset, TlsFronts tls) {
         this.binder = new Binder(traffic, portOffset);
         this.tls = tls;
@@ -105,11 +105,11 @@ public final class ListenerSet {
     }
 
     /**
-     * Opens a door for the other nodes, which stays until all is closed. Blocks: never on a loop.
+     * Opens the peer listener until this set is closed. Blocks; never call on an event loop.
      *
-     * @param own answers what comes
-     * @param secured null: in plain text
-     * @return where it listens
+     * @param own handles every request
+     * @param secured null for plaintext
+     * @return the bound address
      */
     public synchronized InetSocketAddress openDoor(
             Listener listener, RoutePlan own, @Nullable Supplier<SslContext> secured) {
@@ -119,12 +119,12 @@ public final class ListenerSet {
         return bound.local();
     }
 
-    /** Where each listener of the live revision listens, by name. */
+    /** Bound addresses of the live listeners, by name. */
     public synchronized Map<String, InetSocketAddress> listening() {
         return listening;
     }
 
-    /** Stops accepting, for good. Blocks for a moment: never on a loop. */
+    /** Stops accepting permanently. Blocks briefly; never call on an event loop. */
     public synchronized void close() {
         closed = true;
         live.values().forEach(BoundListener::close);

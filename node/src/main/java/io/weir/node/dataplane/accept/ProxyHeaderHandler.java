@@ -20,8 +20,8 @@ import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first on a connection of a trusted peer that has to say whose it is: waits for its PROXY header, holds the client to
- * what an address may do, and leaves. Without a header that can be read the connection is reset. Only on its loop.
+ * The first handler on a PROXY protocol connection. Reads the trusted peer's header, applies the address limits to the
+ * client and removes itself. Resets the connection if the header is missing or invalid. Confined to its loop.
  */
 final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     private final Loop loop;
@@ -114,7 +114,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
         loop.recorder().connectionRefused(gate.name(), why);
         own.channel().config().setAutoRead(false);
         own.channel().config().setOption(ChannelOption.SO_LINGER, 0);
-        own.close(); // past TLS
+        own.close(); // bypasses TLS
     }
 
     @Override

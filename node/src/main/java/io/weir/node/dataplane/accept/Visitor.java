@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What is known of an address while it has connections, or has opened some too lately to be forgotten. Thread-safe. */
+/** The state of an address that has open or recent connections. Thread-safe. */
 final class Visitor {
     private static final int RETIRED = -1;
 
@@ -14,11 +14,11 @@ final class Visitor {
     private final AtomicLong fullAt;
     private final AtomicBoolean queued = new AtomicBoolean();
 
-    /** What became of an attempt to come in. */
+    /** The result of {@link #enter}. */
     enum Entry {
         IN,
         FULL,
-        /** It is forgotten: ask the table for a new one. */
+        /** The entry was evicted; get a new one from the table. */
         RETIRED
     }
 
@@ -27,7 +27,7 @@ final class Visitor {
         this.fullAt = new AtomicLong(now);
     }
 
-    /** One more connection, if there are fewer than {@code most}. */
+    /** Adds a connection if there are fewer than {@code most}. */
     Entry enter(int most) {
         int before = open.get();
         while (before >= 0 && before < most) {
@@ -39,7 +39,7 @@ final class Visitor {
         return before < 0 ? Entry.RETIRED : Entry.FULL;
     }
 
-    /** One connection less; true when that was the last. */
+    /** Removes a connection; returns true if it was the last. */
     boolean leave() {
         return open.decrementAndGet() == 0;
     }
@@ -48,7 +48,7 @@ final class Visitor {
         return open.get() > 0;
     }
 
-    /** Whether it may open another one now; then that is noted. */
+    /** Whether the rate allows another connection now. If so, it is counted. */
     boolean keeps(Pace pace, long now) {
         long before = fullAt.get();
         while (pace.admits(before, now)) {
@@ -60,12 +60,12 @@ final class Visitor {
         return false;
     }
 
-    /** If nothing has to be remembered: from then on nobody can enter. */
+    /** Retires the entry if it holds no state. Later attempts to enter fail. */
     boolean retire(long now) {
         return fullAt.get() - now <= 0 && open.compareAndSet(0, RETIRED);
     }
 
-    /** False when it is in the queue of those that may be forgotten already. */
+    /** Returns false if it is already queued for eviction. */
     boolean queue() {
         return queued.compareAndSet(false, true);
     }

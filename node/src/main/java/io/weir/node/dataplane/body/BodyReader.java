@@ -7,16 +7,16 @@ import io.weir.protocol.http.FieldTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one message body to its end. Reused; one thread. */
+/** Tracks one message body to its end. Reused; single-threaded. */
 public final class BodyReader {
     /** How a body is framed (RFC 9112 §6.3). */
     public enum Framing {
         NONE,
         LENGTH,
         CHUNKED,
-        /** Until the connection closes: answers only. */
+        /** Until the connection closes; responses only. */
         CLOSE,
-        /** Data whose end is told beside it (RFC 9113 §8.1). */
+        /** HTTP/2 data, whose end is signalled separately (RFC 9113 §8.1). */
         FRAMES
     }
 
@@ -28,10 +28,10 @@ public final class BodyReader {
     private byte[] trailers = Chunks.NO_TRAILERS;
 
     /**
-     * A request's body.
+     * Starts a request body.
      *
-     * @param refused names that are taken out of the head, and make a body malformed that brings them in its trailers; may
-     *     change until those come
+     * @param refused headers removed from the head, which make the body malformed if they appear as trailers; may
+     *     change until the trailers arrive
      */
     public void beginRequest(FieldTable fields, List<FieldName> refused) {
         Framing requests =
@@ -39,7 +39,7 @@ public final class BodyReader {
         begin(requests, fields, refused);
     }
 
-    /** An answer's body; {@code bodiless} for 204, 304 and answers to HEAD. */
+    /** Starts a response body; {@code bodiless} for 204, 304 and responses to HEAD. */
     public void beginResponse(FieldTable fields, boolean bodiless) {
         begin(bodiless ? Framing.NONE : responseFraming(fields), fields, List.of());
     }
@@ -51,16 +51,16 @@ public final class BodyReader {
         return fields.contentLength() < 0 ? Framing.CLOSE : fields.contentLength() == 0 ? Framing.NONE : Framing.LENGTH;
     }
 
-    /** A request's chunks that somebody else has found to be good. */
+    /** Starts a chunked request body that has already been validated. */
     public void beginChunks() {
         framing = Framing.CHUNKED;
         chunks.clear(List.of());
     }
 
     /**
-     * A body in frames, of a request or an answer, until {@link #endsAfter}.
+     * Starts a framed request or response body, which runs until {@link #endsAfter}.
      *
-     * @param length that was told beforehand, or -1: another is a mistake (RFC 9113 §8.1.1)
+     * @param length the declared length, or -1; a mismatch is an error (RFC 9113 §8.1.1)
      */
     public void beginFrames(long length) {
         framing = Framing.FRAMES;
@@ -70,18 +70,18 @@ public final class BodyReader {
         trailers = Chunks.NO_TRAILERS;
     }
 
-    /** In frames: after so many more bytes it has ended, with lines of trailers. */
+    /** Ends a framed body after {@code bytes} more bytes, with the given trailer lines. */
     public void endsAfter(long bytes, byte[] lines) {
         left = bytes;
         trailers = lines;
     }
 
-    /** Lines, each with CR LF. Once it has ended; of chunks only if they were asked for. */
+    /** The CRLF-terminated trailer lines, once the body has ended. Chunked bodies need {@link #keepTrailers}. */
     public byte[] trailers() {
         return framing == Framing.CHUNKED ? chunks.trailers() : trailers;
     }
 
-    /** Trailers of chunks will be asked for. */
+    /** Retains the trailers of a chunked body. */
     public void keepTrailers() {
         chunks.keepTrailers();
     }
@@ -110,7 +110,7 @@ public final class BodyReader {
         };
     }
 
-    /** Whether the chunks are malformed, or frames bring another length than was told. */
+    /** Whether the chunks are malformed or the frames do not match the declared length. */
     public boolean bad() {
         return switch (framing) {
             case CHUNKED -> chunks.bad();
@@ -119,7 +119,7 @@ public final class BodyReader {
         };
     }
 
-    /** Bytes that are still to come; unknown (the largest number) unless a length was told. */
+    /** Remaining bytes, or {@code Long.MAX_VALUE} if unknown. */
     public long left() {
         return ended() ? 0 : framing == Framing.LENGTH ? left : Long.MAX_VALUE;
     }
@@ -129,7 +129,7 @@ public final class BodyReader {
         return framing == Framing.CHUNKED ? chunks.data() : data;
     }
 
-    /** Moves the reader index over what belongs to the body. {@code plain} receives the data of chunks alone. */
+    /** Advances the reader index over the body. {@code plain} receives the dechunked data. */
     public void read(ByteBuf in, @Nullable ByteBuf plain) {
         switch (framing) {
             case NONE -> {}

@@ -21,7 +21,7 @@ final class ChunkScanner {
 
     private enum Part {
         SIZE,
-        /** White space behind the size: an extension may follow, another digit may not. */
+        /** Whitespace after the size: an extension may follow, but no digit. */
         SPACE,
         EXTENSION,
         SIZE_END,
@@ -45,7 +45,7 @@ final class ChunkScanner {
     private List<FieldName> refused = List.of();
     private @Nullable ByteArrayOutputStream kept;
 
-    /** @param newRefused names that no trailer may have; looked at when trailers come */
+    /** @param newRefused forbidden trailer names; read when the trailers arrive */
     void clear(List<FieldName> newRefused) {
         refused = newRefused;
         kept = null;
@@ -58,12 +58,12 @@ final class ChunkScanner {
         data = 0;
     }
 
-    /** From now on, until it is cleared. */
+    /** Retains trailers until the scanner is cleared. */
     void keepTrailers() {
         kept = new ByteArrayOutputStream(0);
     }
 
-    /** Those that were kept, as lines with CR LF. */
+    /** The retained trailers as CRLF-terminated lines. */
     byte[] trailers() {
         ByteArrayOutputStream known = kept;
         return known == null ? Chunks.NO_TRAILERS : known.toByteArray();
@@ -77,12 +77,12 @@ final class ChunkScanner {
         return part == Part.BAD;
     }
 
-    /** Bytes of the body itself so far. */
+    /** Payload bytes so far. */
     long data() {
         return data;
     }
 
-    /** Reads on; stops behind the body's last byte, or where it is malformed. {@code plain} receives the data alone. */
+    /** Reads up to the end of the body or the first error. {@code plain} receives the dechunked data. */
     void read(ByteBuf in, @Nullable ByteBuf plain) {
         while (part != Part.END && part != Part.BAD && in.isReadable()) {
             if (part == Part.DATA) {

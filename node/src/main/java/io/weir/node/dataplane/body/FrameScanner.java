@@ -3,9 +3,8 @@ package io.weir.node.dataplane.body;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Follows one direction of a WebSocket from frame to frame (RFC 6455 §5.2), so that a frame of one's own can be put between
- * two of them. Looks at the heads of frames alone; what is in them stays closed, and a frame that breaks a rule but has an
- * end is as good as any. One thread.
+ * Tracks frame boundaries in one direction of a WebSocket (RFC 6455 §5.2), so that the gateway can insert a frame.
+ * Reads only frame headers and accepts any frame whose end can be determined. Single-threaded.
  */
 public final class FrameScanner {
     private static final int CLOSE = 8;
@@ -14,7 +13,7 @@ public final class FrameScanner {
     private static final int TWO_BYTES = 126;
     private static final int EIGHT_BYTES = 127;
 
-    /** Bytes of the frame's head so far; 0 between two frames. */
+    /** Frame header bytes read so far; 0 between frames. */
     private int head;
 
     private int lengthEnd;
@@ -29,17 +28,17 @@ public final class FrameScanner {
         return head == 0 && !lost;
     }
 
-    /** Whether a Close frame has gone by: nothing may follow it. */
+    /** Whether a Close frame has passed, after which nothing may be sent. */
     public boolean closed() {
         return closed;
     }
 
-    /** Whether these are no frames: then there is never a boundary again. */
+    /** Whether framing was lost; no further boundary is then reported. */
     public boolean lost() {
         return lost;
     }
 
-    /** Goes over {@code in[start, end)}. */
+    /** Scans {@code in[start, end)}. */
     public void follow(ByteBuf in, int start, int end) {
         int at = start;
         while (at < end && !lost) {
@@ -47,7 +46,7 @@ public final class FrameScanner {
         }
     }
 
-    /** The same up to the next boundary, which may be {@code start}; answers where that is, or {@code end}. */
+    /** Scans to the next boundary, which may be {@code start}. Returns its index, or {@code end}. */
     public int followToBoundary(ByteBuf in, int start, int end) {
         int at = start;
         while (at < end && !lost && head != 0) {

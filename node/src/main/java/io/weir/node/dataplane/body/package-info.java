@@ -1,6 +1,4 @@
-/**
- * Where a message body ends, whichever way it is framed. Open {@link BodyReader} first.
- */
+/** Finds the end of a message body in any framing. Start with {@link BodyReader}. */
 @NullMarked
 package io.weir.node.dataplane.body;
 

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for a client that is gone, or was never there, while an answer is still wanted by others. Takes everything at
- * once, and keeps nothing. Only on the loop.
+ * A client stream that discards everything. Used when there is no client, or it has disconnected, but others still need
+ * the response. Confined to its loop.
  */
 final class AbsentClient extends Timed implements ClientStream {
     private final ListenerGate.Terms terms;
@@ -24,7 +24,7 @@ final class AbsentClient extends Timed implements ClientStream {
     private final boolean framesBodies;
     private @Nullable Exchange exchange;
 
-    /** @param like whose listener, address and allocator are taken over */
+    /** @param like supplies the listener, address and allocator */
     AbsentClient(ClientStream like) {
         terms = like.terms();
         peer = like.peer();
@@ -33,7 +33,7 @@ final class AbsentClient extends Timed implements ClientStream {
         framesBodies = like.framesBodies();
     }
 
-    /** In place of a client that is gone. */
+    /** Replaces a disconnected client. */
     AbsentClient(Exchange exchange, ClientStream gone) {
         this(gone);
         this.exchange = exchange;
@@ -67,7 +67,7 @@ final class AbsentClient extends Timed implements ClientStream {
         }
     }
 
-    /** Whoever says so is not done speaking. */
+    /** Deferred, because the caller is still using the exchange. */
     @Override
     public void abort() {
         Exchange known = exchange;

@@ -12,7 +12,7 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.WebSocketHandshake;
 import org.jspecify.annotations.Nullable;
 
-/** Who sent a request whose head has been read, and whether it can be taken on at all, before any filter is asked. */
+/** Identifies the client and checks that a request is acceptable, before any filter runs. */
 final class Acceptance {
     private static final byte[] EXPECTED = Octets.ascii("100-continue");
 
@@ -28,7 +28,7 @@ final class Acceptance {
         }
     }
 
-    /** Null: it can be taken on. */
+    /** Null if the request is acceptable. */
     static @Nullable Problem problem(ParsedRequest request, ListenerGate.Terms terms, @Nullable TlsConnection tls) {
         FieldTable fields = request.fields();
         int expectation = fields.expectation();
@@ -42,13 +42,13 @@ final class Acceptance {
         return tooLarge ? Problems.BODY_TOO_LARGE : null;
     }
 
-    /** RFC 9110 §7.4: asked for a host that the connection's certificate does not speak for. */
+    /** RFC 9110 §7.4: the connection's certificate does not cover the requested host. */
     private static boolean isMisdirected(ParsedRequest request, TlsConnection tls) {
         return request.hostEnd() > request.hostStart()
                 && !tls.covers(request.buffer(), request.hostStart(), request.hostEnd());
     }
 
-    /** No route was found; the answer tells what methods there are, if there are any. */
+    /** The problem for an unmatched request. The response lists the allowed methods, if any. */
     static Problem noRoute(RouteMatch match, Exchange exchange) {
         int allowed = match.allowedMethods();
         if (allowed == 0) {
@@ -64,7 +64,7 @@ final class Acceptance {
         return Problems.METHOD_NOT_ALLOWED;
     }
 
-    /** Of a request that asks for another protocol: notes whether it is a WebSocket. Its problem, or null. */
+    /** Checks an upgrade request and records whether it is a WebSocket. Returns the problem, or null. */
     static @Nullable Problem shakeHands(Exchange exchange, RoutePlan plan) {
         ParsedRequest request = exchange.request;
         exchange.webSocket = plan.action() instanceof Action.Forward && WebSocketHandshake.isAsked(request);

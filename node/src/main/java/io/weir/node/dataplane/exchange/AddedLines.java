@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Looks into the lines that filters have added to a request: blocks of {@code Name: value\r\n}, which are never modified. */
+/** Searches the header lines that filters added to a request: immutable blocks of {@code Name: value\r\n}. */
 final class AddedLines {
     private AddedLines() {}
 
-    /** The value, several with a comma between; null when there is none. */
+    /** The header's values joined by commas, or null if absent. */
     static @Nullable String find(List<byte[]> blocks, FieldName name) {
         String found = null;
         for (byte[] block : blocks) {
@@ -27,7 +27,7 @@ final class AddedLines {
         return found;
     }
 
-    /** Takes the field's lines out. */
+    /** Removes the header's lines. */
     static void drop(List<byte[]> blocks, FieldName name) {
         for (int i = 0; i < blocks.size(); i++) {
             byte[] block = blocks.get(i);

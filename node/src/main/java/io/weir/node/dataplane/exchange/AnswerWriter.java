@@ -9,7 +9,7 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the heads that a client receives: those of backends, edited, and the gateway's own. One loop. */
+/** Writes response heads for clients: edited upstream heads and local ones. Confined to one loop. */
 public final class AnswerWriter {
     private static final byte[] VERSION = Octets.ascii("HTTP/1.1 ");
     private static final byte[] CHUNKED = Octets.ascii("Transfer-Encoding: chunked\r\n");
@@ -23,23 +23,22 @@ public final class AnswerWriter {
 
     private static final byte[] NO_LINES = {};
 
-    /** Somebody works on it. */
     static final ParsedResponse PROCESSING = interim("HTTP/1.1 102 Processing\r\n\r\n");
 
     private AnswerWriter() {}
 
-    /** What becomes of the connection, told to the client. */
+    /** The connection persistence announced to the client. */
     enum Persistence {
-        /** Nothing has to be said. */
+        /** The default; no header is needed. */
         USUAL,
         /** To an HTTP/1.0 client that asked for it. */
         KEEP_ALIVE,
         CLOSE,
-        /** It goes on as a WebSocket. */
+        /** The connection becomes a WebSocket. */
         UPGRADE
     }
 
-    /** A backend's head; {@code chunked}: the body goes on in chunks. */
+    /** Writes an upstream head; {@code chunked} if the body is forwarded in chunks. */
     public static void write(HeadBytes out, ParsedResponse head, boolean chunked, Exchange exchange) {
         RouteSheet sheet = exchange.sheet;
         byte[] buffer = head.buffer();
@@ -85,7 +84,7 @@ public final class AnswerWriter {
         return head;
     }
 
-    /** An interim head goes on as it is, but for what concerns this hop. */
+    /** Forwards an interim head without its hop-by-hop headers. */
     public static void writeInterim(HeadBytes out, ParsedResponse head) {
         byte[] buffer = head.buffer();
         FieldTable fields = head.fields();
@@ -99,7 +98,7 @@ public final class AnswerWriter {
         out.line();
     }
 
-    /** Where the backend gives none, as with HTTP/2, the usual one: not all clients bear a status line without. */
+    /** Uses the standard phrase if the upstream sent none (HTTP/2), because some clients require one. */
     private static void reason(HeadBytes out, ParsedResponse head) {
         if (head.reasonEnd() > head.reasonStart()) {
             out.add(head.buffer(), head.reasonStart(), head.reasonEnd());
@@ -109,7 +108,7 @@ public final class AnswerWriter {
         out.line();
     }
 
-    /** The gateway's own answer; {@code length} is the body's, also where it is not sent (HEAD). */
+    /** Writes a local response head. {@code length} is the body length, even if it is not sent (HEAD). */
     static void writeOwn(
             HeadBytes out,
             int status,

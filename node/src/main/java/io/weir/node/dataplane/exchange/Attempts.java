@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which endpoints one exchange has tried, and whether and when it tries another. Sends nothing itself. Reused; only on its
- * loop.
+ * Tracks the endpoints an exchange has tried and decides whether and when to retry. Does no I/O. Reused; confined to
+ * its loop.
  */
 final class Attempts {
     private static final long FIRST_BACKOFF_NANOS = 25_000_000L;
@@ -72,8 +72,8 @@ final class Attempts {
     }
 
     /**
-     * One that has not failed in this exchange. Where there is no other, a connection that had died unnoticed, or was just
-     * being ended, is no reason against its endpoint.
+     * Picks an endpoint that has not failed in this exchange. If there is no other, one that failed only through a
+     * stale or closing connection is eligible again.
      */
     private @Nullable EndpointPlan pick(UpstreamPlan plan) {
         EndpointPlan endpoint = loop.picker().pick(plan, exchange, loop.counters(), excluded, (int) loop.random());
@@ -84,7 +84,7 @@ final class Attempts {
         return endpoint;
     }
 
-    /** This attempt has written something, on a connection that may have been {@code used} before. */
+    /** Records that this attempt has written data; {@code used} if the connection was reused. */
     void sent(boolean used) {
         sent = true;
         reused = used;
@@ -99,13 +99,13 @@ final class Attempts {
         excluded |= bit(endpoint);
     }
 
-    /** Whether there is another attempt after this one came to nothing. */
+    /** Whether to retry after this failure. */
     boolean repeats(Failure failure, boolean replayable) {
         Retry.Condition condition = condition(failure);
         boolean wanted = retries()
                 .afterFailure(condition, exchange.changes.retriedMethod(), failures, sent, replayable, false)
                 .isRetry();
-        // What was never sent, or met a connection that had died unnoticed, adds nothing to the load.
+        // A request that was never sent, or hit a stale connection, adds no load.
         boolean free = condition == Retry.Condition.CONNECT_FAILURE || condition == Retry.Condition.RESET && reused;
         return failure != Failure.MALFORMED
                 && failure != Failure.TOO_LARGE
@@ -118,7 +118,7 @@ final class Attempts {
         lastFailure = failure;
     }
 
-    /** Whether there is another attempt instead of this answer, whose head has come. */
+    /** Whether to retry instead of forwarding this response. */
     boolean repeats(ParsedResponse head, EndpointPlan endpoint, boolean replayable) {
         int status = head.status();
         GrpcCode code = exchange.call.told();
@@ -137,7 +137,7 @@ final class Attempts {
         return wanted && takesBudget() && findsAnother();
     }
 
-    /** A backend may say when it wants to see a call again, or that it does not; nobody waits for longer than an answer. */
+    /** Honours gRPC retry pushback, which may delay or forbid a retry. The delay may not exceed the response timeout. */
     private boolean mayComeAgain(ParsedResponse head) {
         long millis = GrpcCall.pushbackMillis(head);
         toldNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
@@ -148,7 +148,7 @@ final class Attempts {
         return lane().retries;
     }
 
-    /** Without another endpoint there is nothing to wait for, and a backend's answer is better than none. */
+    /** Without another endpoint a retry is pointless, and the upstream's response is better than none. */
     private boolean findsAnother() {
         next = pick(lane().plan);
         return next != null;
@@ -156,7 +156,7 @@ final class Attempts {
 
     private Retry.Condition condition(Failure failure) {
         return switch (failure) {
-            // With TLS 1.3 an endpoint refuses a client's certificate when the request is on its way already.
+            // With TLS 1.3 an endpoint rejects a client certificate only after the request has been sent.
             case TLS -> sent ? Retry.Condition.RESET : Retry.Condition.CONNECT_FAILURE;
             case CONNECT, CONNECT_TIMEOUT, OVERLOADED, REFUSED, TOO_LARGE -> Retry.Condition.CONNECT_FAILURE;
             case RESET, MALFORMED -> Retry.Condition.RESET;
@@ -178,7 +178,7 @@ final class Attempts {
         }
     }
 
-    /** Until the next attempt: nothing the first time, later a while that grows and is never the same. */
+    /** The retry delay: none the first time, then growing backoff with jitter. */
     long delayNanos() {
         long told = toldNanos;
         toldNanos = 0;
@@ -200,7 +200,7 @@ final class Attempts {
         return 1L << index;
     }
 
-    /** The upstream has this exchange no longer. */
+    /** Releases this exchange from the upstream. */
     void end() {
         giveBudgetBack();
         UpstreamLane entered = lane;

@@ -7,16 +7,16 @@ import io.weir.policy.api.support.HeapRoom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole body of a request, for a filter that asked for it: its data, and its bytes as they came, which are forwarded
- * unchanged. One exchange at a time; most never use it.
+ * Buffers a whole request body for a filter, both decoded and as received; the latter is forwarded unchanged. One
+ * exchange at a time; most never use it.
  */
 final class BodyCollector {
     private static final byte[] NOTHING = new byte[0];
 
-    /** What chunks may add: two bytes for each of data, and some for extensions and trailers. */
+    /** Chunk overhead allowed for extensions and trailers, on top of two bytes per data byte. */
     private static final int FRAMING = 16 * 1024;
 
-    /** What has come is kept as it came, and becomes one array when it is whole. */
+    /** The body is held twice: as received, and as one array once complete. */
     private static final int TIMES = 2;
 
     private int mostBytes;
@@ -26,7 +26,6 @@ final class BodyCollector {
     private @Nullable ByteBuf data;
     private byte @Nullable [] body;
 
-    /** What has become of the body so far. */
     enum Progress {
         MORE,
         WHOLE,
@@ -40,18 +39,18 @@ final class BodyCollector {
         return then != null;
     }
 
-    /** The data, or null until all is there. */
+    /** The data, or null until complete. */
     byte @Nullable [] body() {
         return body;
     }
 
-    /** The bytes as they came, or null when none were collected. Still owned by this. */
+    /** The raw bytes, or null if none were collected. Ownership stays with this object. */
     @Nullable
     ByteBuf wire() {
         return wire;
     }
 
-    /** Collects from now on; {@code newThen} is for {@link #finish}. */
+    /** Starts collecting; {@link #finish} returns {@code newThen}. */
     void begin(int most, Runnable newThen) {
         mostBytes = most;
         then = newThen;
@@ -62,7 +61,7 @@ final class BodyCollector {
         body = NOTHING;
     }
 
-    /** Takes what is there. */
+    /** Consumes the available bytes. */
     Progress read(ByteBuf in, BodyReader reader, ByteBufAllocator allocator) {
         ByteBuf all =
                 wire == null ? allocator.heapBuffer(Math.min(mostBytes, Math.max(in.readableBytes(), 1024))) : wire;
@@ -90,13 +89,13 @@ final class BodyCollector {
         return reader.ended() ? Progress.WHOLE : Progress.MORE;
     }
 
-    /** So many bytes are forwarded in place of what was collected, which is kept as well. */
+    /** Accounts for a replacement body of this size. The collected one is also retained. */
     void replaced(long bytes) {
         HeapRoom.COLLECTED_BODIES.add(bytes);
         taken += bytes;
     }
 
-    /** All is there; answers whom to tell. */
+    /** Completes the body and returns the callback to run. */
     Runnable finish() {
         Runnable told = then;
         ByteBuf all = data == null ? wire : data;
@@ -113,7 +112,7 @@ final class BodyCollector {
         return told;
     }
 
-    /** Lets everything go. */
+    /** Releases all buffers. */
     void clear() {
         then = null;
         body = null;

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What ACME servers ask for to see that a host leads here (RFC 8555 §8.3): answered before routing, on any listener, as a
- * server follows redirects to any of them, and only while the challenge is open. Usually one byte of the path is looked at.
+ * Serves pending ACME HTTP-01 challenges (RFC 8555 §8.3). Runs before routing on every listener, since the CA follows
+ * redirects. Usually inspects only one byte of the path.
  */
 final class ChallengeAnswers {
     static final String CONTENT_TYPE = "application/octet-stream";
@@ -22,7 +22,7 @@ final class ChallengeAnswers {
         this.certificates = certificates;
     }
 
-    /** Null: the request is one like any other. */
+    /** The response body, or null if the request is not for a pending challenge. */
     byte @Nullable [] to(ParsedRequest request) {
         int start = request.pathStart();
         int token = start + FOLDER.length;

@@ -8,8 +8,8 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 
 /**
- * What the gateway tells a backend about the client and the exchange, unless others have the say about a field: then that is all
- * that is said of it. No state.
+ * Writes the headers that describe the client and the exchange to the upstream, except those overridden by a route or
+ * filter. Stateless.
  */
 final class ClientFields {
     private static final FieldName[] NAMES = {
@@ -31,7 +31,7 @@ final class ClientFields {
 
     private ClientFields() {}
 
-    /** A bit for the field that the gateway would write; 0: it writes none of that name. */
+    /** The bit for a generated header, or 0 if the gateway generates none of that name. */
     static int bit(FieldName name) {
         for (int i = 0; i < NAMES.length; i++) {
             if (NAMES[i].equals(name)) {
@@ -42,9 +42,9 @@ final class ClientFields {
     }
 
     /**
-     * A trusted peer's chain goes on; anybody else's begins anew.
+     * Extends a trusted peer's forwarding chain, or starts a new one.
      *
-     * @param withheld bits of what is not written
+     * @param withheld bits of the headers to omit
      */
     static void write(HeadBytes out, ParsedRequest request, Peer peer, RequestId id, int withheld) {
         FieldTable fields = request.fields();

@@ -12,70 +12,69 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of one exchange, as its wire has it. Heads are given as lines of HTTP/1.1, whatever the wire makes of
- * them; the parts of a body in the framing of the side that they come from. Only on the exchange's loop.
+ * The protocol-specific client side of one exchange. Heads are passed as HTTP/1.1 lines on every protocol; body parts
+ * keep the framing of their source. Confined to the exchange's loop.
  */
 public interface ClientStream {
     ListenerGate.Terms terms();
 
-    /** Who is at the other end. */
     Peer peer();
 
-    /** Null: in plain text. */
+    /** Null for plaintext. */
     @Nullable
     TlsConnection tls();
 
     ByteBufAllocator allocator();
 
-    /** Whether a body's end, and trailers, are told beside its data: then it can carry gRPC. */
+    /** Whether the end of the body and trailers are signalled apart from the data, as gRPC requires. */
     default boolean framesBodies() {
         return true;
     }
 
-    /** What is spoken, in the words of the access log. */
+    /** The protocol name for the access log. */
     default String protocol() {
         return "h2";
     }
 
-    /** What the {@code Via} field of a request that came this way says; a whole line. */
+    /** The complete {@code Via} header line for this protocol. */
     byte[] viaLine();
 
-    /** When {@link Exchange#onDeadline} is called, on the clock of {@link System#nanoTime}. */
+    /** Schedules {@link Exchange#onDeadline} at a {@link System#nanoTime} value. */
     void setDeadline(long nanos);
 
-    /** The head has been read: makes ready to follow the body. {@code refused}: see {@link BodyReader#beginRequest}. */
+    /** Prepares to read the body after the head. For {@code refused} see {@link BodyReader#beginRequest}. */
     void beginBody(BodyReader body, FieldTable fields, List<FieldName> refused);
 
-    /** Gives what waits of the body to the exchange again. */
+    /** Redelivers buffered body bytes to the exchange. */
     void resume();
 
-    /** Whether it takes more of an answer now; when it does again, {@link Exchange#onClientWritable} is called. */
+    /** Whether more response data can be written. {@link Exchange#onClientWritable} signals when it can again. */
     boolean isWritable();
 
-    /** Tells a client that holds its body back to send it. */
+    /** Sends 100 Continue. */
     void sendContinue();
 
-    /** A head between 102 and 199. */
+    /** Sends an interim response (102 to 199). */
     void sendInterim(ParsedResponse head);
 
-    /** The gateway's own answer, which is complete with it: {@code content[0, length)}. */
+    /** Sends a complete local response with body {@code content[0, length)}. */
     void sendOwn(HeadBytes head, byte[] content, int length);
 
-    /** A backend's head and what came with it of the body: {@code in[start, start + length)}. */
+    /** Sends an upstream head and the first body bytes, {@code in[start, start + length)}. */
     void sendHead(ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended);
 
-    /** More of the body, maybe nothing but its end. */
+    /** Sends more of the body; may be empty to signal its end. */
     void sendPart(ByteBuf in, int start, int length, boolean ended);
 
-    /** The end of a body in {@link BodyReader.Framing#FRAMES}, with lines of trailers; each ends with CR LF. */
+    /** Ends a {@link BodyReader.Framing#FRAMES} body with CRLF-terminated trailer lines. */
     void sendTrailers(byte[] lines);
 
-    /** The exchange is over and its answer sent. {@code keeps}: another may follow, where one connection has one at a time. */
+    /** Called once the response is sent. {@code keeps}: whether an HTTP/1 connection may be reused. */
     void exchangeEnded(boolean keeps);
 
-    /** The same with a client that may still be sending its request, of which no more is read. */
+    /** Ends the exchange without reading the rest of the request, which the client may still be sending. */
     void endUnread();
 
-    /** Cuts the answer off so that the client knows. */
+    /** Aborts the response in a way that the client can detect. */
     void abort();
 }

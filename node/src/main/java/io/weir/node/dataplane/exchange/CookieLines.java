@@ -8,7 +8,7 @@ import io.weir.protocol.http.ParsedRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Forwards cookies without those that filters drop; only such requests have their {@code Cookie} fields written anew. */
+/** Rewrites {@code Cookie} headers, only for requests from which filters drop cookies. */
 final class CookieLines {
     static final FieldName COOKIE = FieldName.of("cookie");
     private static final byte[] LINE = Octets.ascii("Cookie: ");
@@ -16,7 +16,7 @@ final class CookieLines {
 
     private CookieLines() {}
 
-    /** Whether the field is a {@code Cookie} that is not copied, because {@link #write} writes what stays of it. */
+    /** Whether this is a {@code Cookie} header that {@link #write} rewrites and so must not be copied. */
     static boolean edits(byte[] buffer, FieldTable fields, int field, RequestChanges changes) {
         return !changes.droppedCookies.isEmpty()
                 && COOKIE.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
@@ -38,7 +38,7 @@ final class CookieLines {
         }
     }
 
-    /** The value of a {@code Cookie} field without those that filters drop; may be empty. */
+    /** The value of a {@code Cookie} header without the dropped cookies; may be empty. */
     static String kept(Exchange exchange, int field) {
         ParsedRequest request = exchange.request;
         HeadBytes scratch = exchange.loop.headBytes().clear();
@@ -48,7 +48,7 @@ final class CookieLines {
                 request.valueStart(field),
                 request.valueEnd(field),
                 exchange.changes.droppedCookies);
-        int end = Math.max(LINE.length, scratch.length() - 2); // without the line's end
+        int end = Math.max(LINE.length, scratch.length() - 2); // without CRLF
         return scratch.length() == 0
                 ? ""
                 : new String(scratch.bytes(), LINE.length, end - LINE.length, StandardCharsets.ISO_8859_1);
@@ -77,7 +77,7 @@ final class CookieLines {
         }
     }
 
-    /** By the name before the equals sign; a space before it is none of the name, as lenient backends read it. */
+    /** Matches the name before the equals sign, ignoring trailing spaces as lenient backends do. */
     private static boolean isDropped(byte[] buffer, int start, int end, List<String> dropped) {
         int nameEnd = start;
         while (nameEnd < end && buffer[nameEnd] != '=') {

@@ -4,14 +4,14 @@ import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 
-/** Server-sent events: an answer that is meant to go on for as long as the two like. */
+/** Detects server-sent events, whose responses may last indefinitely. */
 final class EventStream {
     private static final byte[] CONTENT_TYPE = Octets.ascii("content-type");
     private static final byte[] EVENTS = Octets.ascii("text/event-stream");
 
     private EventStream() {}
 
-    /** Whether the answer is one; whatever parameters its type has. */
+    /** Whether the response is a stream of server-sent events, ignoring media type parameters. */
     static boolean is(ParsedResponse head) {
         FieldTable fields = head.fields();
         byte[] buffer = head.buffer();

@@ -44,14 +44,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request and its answer: a state machine ({@code docs/architecture.md}). This class reads the head, decides, and answers what the
- * gateway answers itself; {@link Forwarding} does the rest with a backend. Reused; only on its loop.
+ * The state machine of one request and its response ({@code docs/architecture.md}). Reads the head, routes, runs
+ * filters and sends local responses; {@link Forwarding} handles the upstream. Reused; confined to its loop.
  */
 public final class Exchange implements CoreContext, FilterContext.Background {
     /** See docs/errors.md. */
     public static final Problem TOO_MANY_CONNECTIONS = Problems.TOO_MANY_CONNECTIONS;
 
-    /** To HTTP/1.1 where only HTTP/2 is spoken. */
+    /** For HTTP/1.1 requests on an HTTP/2-only listener. */
     public static final Problem HTTP2_ONLY = Problems.HTTP2_ONLY;
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
@@ -61,7 +61,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private static final long MAX_DRAINED = 64 * 1024;
     private static final byte[] NOTHING = {};
 
-    /** Of {@link IdentifiedExchanges}. */
+    /** Managed by {@link IdentifiedExchanges}. */
     @Nullable
     Tenure tenure;
 
@@ -160,12 +160,12 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         return known;
     }
 
-    /** What follows the request's body. */
+    /** The reader of the request body. */
     public BodyReader bodyReader() {
         return body;
     }
 
-    /** Bytes of the request have arrived: takes what it can use now. */
+    /** Consumes as many request bytes as the current phase can use. */
     public void onBytes(ByteBuf in) {
         switch (phase) {
             case READ_HEAD -> readHead(in);
@@ -197,7 +197,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** Answers what cannot be understood, or not be taken on, and closes. */
+    /** Rejects a malformed or unacceptable request and closes the connection. */
     public void refuse(Problem problem) {
         record.startNanos = System.nanoTime();
         requestId.make(loop);
@@ -241,7 +241,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** The node was away, and the others may have changed the configuration meanwhile. */
+    /** Waits for resynchronization after a pause, during which the configuration may have changed. */
     private void awaitSnapshot(ListenerGate.Terms terms) {
         enter(Phase.AWAIT);
         awaited = true;
@@ -296,7 +296,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** What comes this way is no client's traffic, and goes nowhere else. */
+    /** Serves an internal request, which is not client traffic and is never forwarded. */
     private void serveOwn(RoutePlan own) {
         background = true;
         record.route = own;
@@ -348,7 +348,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         act();
     }
 
-    /** Gives whom the exchange waits for its time. */
+    /** Sets the timeout for the pending body or filter. */
     void awaitOthersOrBody() {
         if (held.isAwaited()) {
             client().setDeadline(System.nanoTime() + client().terms().bodyNanos());
@@ -389,7 +389,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** Sends what was told to {@code serve}. */
+    /** Sends the response passed to {@code serve}. */
     void replyServed() {
         ServedAnswer answer = response.served;
         LiveAnswer arriving = response.live;
@@ -397,7 +397,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         if (arriving != null) {
             serving.start(arriving);
         } else if (answer != null) {
-            response.served = null; // it is let go by the serving
+            response.served = null; // released by the sender
             serving.start(answer);
         } else {
             throw new IllegalStateException("nothing is served");
@@ -441,16 +441,16 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** Until when the exchange may go on for somebody who is known until {@code end}; Unix milliseconds. */
+    /** Until when the exchange may continue if its credential expires at {@code end}; Unix milliseconds. */
     long endOfTenure(long end, long now) {
         return switch (phase) {
             case TUNNEL -> end;
             case RESPOND -> forwarding.endOfAnswer(end);
-            default -> Math.max(end, now + 1); // what was asked in time is answered
+            default -> Math.max(end, now + 1); // a request made in time gets its response
         };
     }
 
-    /** What showed who the client is holds no longer. */
+    /** Called when the client's credential is no longer valid. */
     void endTenure() {
         if (phase == Phase.TUNNEL) {
             forwarding.tunnel().refuse();
@@ -488,7 +488,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         reply(200, call.contentType(), content);
     }
 
-    /** Ends an answer that has begun and cannot be completed. */
+    /** Aborts a response that has started and cannot be completed. */
     void cutOff(GrpcCode code, String message) {
         response.endWatch();
         if (call.isAnswering() && client().isWritable()) {
@@ -520,7 +520,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** The answer is given; what is left of the request is read and thrown away. */
+    /** Discards the rest of the request after the response has been sent. */
     private void drain(ByteBuf in) {
         body.read(in, null);
         if (body.bad()) {
@@ -534,7 +534,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** The answer is complete. {@code lingering}: the client may still be sending. */
+    /** Ends the exchange after a complete response. {@code lingering}: the client may still be sending. */
     void end(boolean keepsConnection, boolean lingering) {
         record();
         enter(Phase.DONE);
@@ -546,7 +546,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         recycle();
     }
 
-    /** A filter that still waits may call back: then this object is left to it. */
+    /** Returns this object to the pool, unless a pending filter may still call back. */
     private void recycle() {
         traffic.identified().leave(this);
         held.clear();
@@ -575,7 +575,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         loop.recorder().exchangeEnded(record);
     }
 
-    /** Lets the client send a body that it holds back until it is told to. */
+    /** Sends 100 Continue if the client expects it. */
     void sendContinue() {
         if (expectsContinue) {
             expectsContinue = false;
@@ -583,7 +583,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** The time that the client was asked to watch for has come. */
+    /** Called when the deadline set on the client stream expires. */
     public void onDeadline() {
         switch (phase) {
             case READ_HEAD -> {
@@ -606,7 +606,6 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** The client takes more of the answer again. */
     public void onClientWritable() {
         if (serving.isActive()) {
             serving.goOn();
@@ -617,7 +616,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** The node is being drained: what would go on for ever is told to end. */
+    /** Ends unbounded exchanges when the node drains. */
     public void onDrain() {
         if (phase == Phase.TUNNEL) {
             forwarding.tunnel().leave();
@@ -641,13 +640,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         recycle();
     }
 
-    /** Whether the answer is wanted by others than the client. */
+    /** Whether anything besides the client needs the response. */
     boolean isOfUse() {
         WatchedAnswer watch = response.watched;
         return watch != null && watch.wantsRest();
     }
 
-    /** Neither a client nor a watch wants what still comes. */
+    /** Whether neither a client nor an observer needs the rest of the response. */
     boolean isForNobody() {
         return client() instanceof AbsentClient && !isOfUse();
     }
@@ -699,12 +698,12 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** Before an answer's head: what becomes of the connection. */
+    /** Decides on connection reuse before the response head is written. */
     public void settle(boolean bodyDelimited) {
         keeps &= bodyDelimited && body.ended() && !traffic.draining();
     }
 
-    /** Where no client is, an answer that is cut off ends the exchange. */
+    /** Ends an exchange without a client after its response was aborted. */
     void onAbsentClientCut() {
         if (phase != Phase.DONE) {
             forwarding.abandon();
@@ -714,7 +713,6 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    /** Whether the client speaks HTTP/1.0. */
     public boolean isHttp10() {
         return request.http10();
     }

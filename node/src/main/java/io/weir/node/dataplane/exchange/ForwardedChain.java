@@ -16,7 +16,7 @@ final class ForwardedChain {
 
     private ForwardedChain() {}
 
-    /** The address, or null when the fields name none. */
+    /** The client address, or null if the headers contain none. */
     static byte @Nullable [] client(ParsedRequest request, Trust trust) {
         FieldTable fields = request.fields();
         byte[] best = null;
@@ -29,7 +29,7 @@ final class ForwardedChain {
             for (int i = elements.length - 1; i >= 0; i--) {
                 byte[] address = address(elements[i].trim());
                 if (address == null) {
-                    return best; // what stands before something malformed was not written by a proxy of ours
+                    return best; // entries before a malformed one were not written by a trusted proxy
                 }
                 best = address;
                 if (!trust.trusts(address)) {
@@ -40,7 +40,7 @@ final class ForwardedChain {
         return best;
     }
 
-    /** Whether the proxy nearest to the client was spoken to over TLS. */
+    /** Whether the client reached the first proxy over TLS. */
     static boolean saysHttps(ParsedRequest request) {
         FieldTable fields = request.fields();
         for (int field = 0; field < fields.count(); field++) {

@@ -20,14 +20,11 @@ import io.weir.protocol.http.WebSocketHandshake;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An exchange's way to a backend and back: attempts at endpoints, the request streaming there, the answer streaming back.
- * Reused; only on its loop.
- */
+/** The upstream half of an exchange: attempts endpoints and streams the request and response. Reused; confined to its loop. */
 final class Forwarding implements ConnectionTaker, AnswerSink {
     private static final long MAX_TRANSLATING_NANOS = 5_000_000_000L;
 
-    /** For answers of unknown length, which may be streams: most end long before. */
+    /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
     private static final long TO_FINISH_MILLIS = 60_000;
 
     private enum AnswerLength {
@@ -45,7 +42,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     private @Nullable UpstreamStream connection;
     private long ticket;
     private @Nullable TranslatedAnswer translated;
-    /** No answer of this attempt has begun. */
+    /** True until this attempt's response has started. */
     private boolean relocates;
 
     private long endBefore;
@@ -105,7 +102,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         traffic.pools().acquire(entered.plan, endpoint, this, ticket);
     }
 
-    /** The exchange as a whole may end it earlier. */
+    /** Capped by the overall exchange deadline. */
     void setDeadline(long nanos) {
         exchange.client().setDeadline(Math.min(nanos, endBefore));
     }
@@ -148,12 +145,12 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         return begun;
     }
 
-    /** The backend has said everything, or needs to say no more, while the translated answer is yet to come. */
+    /** The upstream has finished or is no longer needed, but the translated response is still pending. */
     void backendIsDone() {
         connection = null;
     }
 
-    /** The backend's head with the addresses that clients have: whoever sees it first has it changed, once. */
+    /** The upstream head with its URLs rewritten for clients. Only the first call rewrites. */
     ParsedResponse relocated(ParsedResponse head) {
         Relocation relocation = relocates ? exchange.sheet().relocation : null;
         relocates = false;
@@ -163,17 +160,17 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         return RelocatedHead.of(head, relocation, exchange.request, endpoint().id());
     }
 
-    /** Nothing of the answer will be translated behind its head. */
+    /** Stops translating after the response head. */
     void withoutTranslation() {
         endTranslation();
     }
 
-    /** Whether more of an answer is of use now: what others want is kept for a slow client as long as there is room. */
+    /** Whether to keep reading. A response that others need is buffered for a slow client while memory allows. */
     boolean takesMore() {
         return exchange.client().isWritable() || exchange.isOfUse() && BufferRoom.isLeft();
     }
 
-    /** Translations have done what they can for now. {@code waits}: for work elsewhere. */
+    /** Called when translations have processed all they can. {@code waits}: asynchronous work is pending. */
     void renewDeadline(boolean waits) {
         if (waits) {
             setDeadline(System.nanoTime() + MAX_TRANSLATING_NANOS);
@@ -196,14 +193,14 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         }
     }
 
-    /** The backend has the whole request. */
+    /** Called when the whole request has been sent. */
     void requestSent() {
         if (exchange.phase() == Phase.FORWARD) {
             setDeadline(System.nanoTime() + lane().responseNanos);
         }
     }
 
-    /** More of the request's body has arrived, maybe nothing but its end. */
+    /** Forwards more of the request body; may be empty to signal its end. */
     void sendBody(ByteBuf in) {
         upload.read(in, connection);
     }
@@ -213,13 +210,13 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         return taken != null && taken.isWritable();
     }
 
-    /** Whom the rest of the request waits for; beside an answer that has begun, bytes of either side will do. */
+    /** Sets the timeout for whichever side stalls the upload. Once the response has started, activity on either counts. */
     void awaitMoreOfBody() {
         boolean forClient = exchange.phase() == Phase.FORWARD && isBackendWritable();
         setDeadline(System.nanoTime() + (forClient ? exchange.client().terms().bodyNanos() : lane().idleNanos));
     }
 
-    /** The rest of the request cannot go on: no backend is to take what it has for the whole. */
+    /** Aborts the upload, so that the upstream cannot mistake a partial body for a complete one. */
     void rejectBody(Problem problem) {
         boolean begun = exchange.phase() == Phase.RESPOND;
         abandon();
@@ -301,7 +298,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         }
     }
 
-    /** Until when an answer that has begun may go on for somebody who is known until {@code end}; Unix milliseconds. */
+    /** Until when a started response may continue if the credential expires at {@code end}; Unix milliseconds. */
     long endOfAnswer(long end) {
         return switch (answerLength) {
             case ENDLESS -> end;
@@ -310,7 +307,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         };
     }
 
-    /** Something that is stored goes to the client in place of this answer. */
+    /** A stored response is sent in place of this one. */
     private void replaced(int status, boolean ended) {
         if (!ended) {
             abandonConnection();
@@ -326,7 +323,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         exchange.replyServed();
     }
 
-    /** From here on it is no load that retries are measured by, and the endpoint has done well. */
+    /** The attempt counts as a success, and the tunnel no longer counts toward the retry budget. */
     private void beginTunnel(ParsedResponse head, ByteBuf in, int start, int length) {
         UpstreamStream taken = connection;
         if (taken == null) {
@@ -453,7 +450,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         connection = null;
         endTranslation();
         if (exchange.call.deadline() <= System.nanoTime()) {
-            onDeadline(); // the backend was told it, and was the first to notice
+            onDeadline(); // the upstream had the same deadline and noticed first
             return;
         }
         if (exchange.phase() == Phase.TUNNEL) {
@@ -467,11 +464,11 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         }
     }
 
-    /** The attempt came to nothing before an answer began. */
+    /** The attempt failed before a response started. */
     private void fail(Failure failure) {
         attempts.remember(failure);
         switch (failure) {
-            case OVERLOADED, REFUSED, TOO_LARGE -> letGo(); // nothing is learnt about the endpoint
+            case OVERLOADED, REFUSED, TOO_LARGE -> letGo(); // no evidence about endpoint health
             case CONNECT, CONNECT_TIMEOUT, TLS, RESET, MALFORMED, TIMEOUT -> {}
         }
         attemptFailed();
@@ -521,7 +518,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         }
     }
 
-    /** The endpoint has this exchange no longer, and nothing is said about how it went. */
+    /** Releases the endpoint without recording an outcome. */
     private void letGo() {
         if (busy) {
             busy = false;
@@ -540,7 +537,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         } else if (translated != null && (taken == null || translated.waits()) || taken != null && upload.waits()) {
             giveUp(Problems.OVERLOADED);
         } else if (taken == null) {
-            // Who still waits for a free connection learns nothing about the endpoint.
+            // A timeout in the pool queue is no evidence about endpoint health.
             boolean queued = traffic.pools().forget(endpoint(), this, ticket);
             ticket++;
             fail(queued ? Failure.OVERLOADED : Failure.CONNECT_TIMEOUT);
@@ -566,7 +563,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         }
     }
 
-    /** The client went away, or is sent away: nothing is learnt about the endpoint. */
+    /** The client left or was disconnected; endpoint health is unaffected. */
     void abandon() {
         closeTunnel();
         abandonConnection();

@@ -17,10 +17,7 @@ import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What an exchange knows of the gRPC call that it carries, if it carries one (gRPC's PROTOCOL-HTTP2). Reused with its
- * exchange; only on its loop.
- */
+/** The gRPC state of an exchange, if any (gRPC PROTOCOL-HTTP2). Reused with its exchange; confined to its loop. */
 final class GrpcCall {
     static final String CONTENT_TYPE = "application/grpc";
     private static final FieldName TIMEOUT = FieldName.of("grpc-timeout");
@@ -53,7 +50,7 @@ final class GrpcCall {
         web = null;
     }
 
-    /** Looks at a request whose wire can carry calls. The problem with it, or null. */
+    /** Inspects a request whose protocol can carry gRPC. Returns the problem, or null. */
     @Nullable
     Problem begin(ParsedRequest request, long nowNanos) {
         int type = request.method() == Method.POST ? request.indexOf(TYPE, 0) : -1;
@@ -61,7 +58,7 @@ final class GrpcCall {
         return timeout(request, nowNanos);
     }
 
-    /** The request is a call that came as gRPC-Web, over any wire. The problem with it, or null. */
+    /** Starts a gRPC-Web call, on any protocol. Returns the problem, or null. */
     @Nullable
     Problem beginWeb(ParsedRequest request, long nowNanos, GrpcWebForm form) {
         active = true;
@@ -70,8 +67,8 @@ final class GrpcCall {
     }
 
     /**
-     * The backend will be called, and the client knows nothing of it: answers are no business of this, but how long it waits
-     * is. The problem with it, or null.
+     * Starts a transcoded call, whose client does not use gRPC. Its timeout is handled here, its responses are not.
+     * Returns the problem, or null.
      */
     @Nullable
     Problem hide(ParsedRequest request, long nowNanos) {
@@ -93,7 +90,7 @@ final class GrpcCall {
         return null;
     }
 
-    /** {@code application/grpc}, with a form of messages or parameters behind it; not {@code application/grpc-web}. */
+    /** Matches {@code application/grpc} with any suffix or parameters, but not {@code application/grpc-web}. */
     private static boolean isGrpc(byte[] buffer, int start, int end) {
         int behind = start + GRPC.length;
         return behind <= end
@@ -101,32 +98,32 @@ final class GrpcCall {
                 && (behind == end || buffer[behind] == '+' || buffer[behind] == ';' || buffer[behind] == ' ');
     }
 
-    /** Whether the exchange is a call, and its client knows. */
+    /** Whether the client made a gRPC call. */
     boolean isActive() {
         return active;
     }
 
-    /** Whether the backend is called, be it that the client does not know. */
+    /** Whether the upstream request is gRPC, including transcoded calls. */
     boolean needsTrailers() {
         return active || hidden;
     }
 
-    /** Whether the backend's answer to the call has begun, so that trailers can end it. */
+    /** Whether the upstream response has started, so that trailers can end it. */
     boolean isAnswering() {
         return active && answering;
     }
 
-    /** When the client stops waiting, on the clock of {@link System#nanoTime}; the largest number: it does not say. */
+    /** The client's deadline as a {@link System#nanoTime} value; {@code Long.MAX_VALUE} if none. */
     long deadline() {
         return deadline;
     }
 
-    /** Whether the field is written anew by {@link #writeTimeout}. */
+    /** Whether {@link #writeTimeout} rewrites this header. */
     boolean rewrites(byte[] buffer, FieldTable fields, int field) {
         return timed && TIMEOUT.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
     }
 
-    /** Tells the backend how long the client still waits, if it said so. */
+    /** Writes the remaining timeout, if the client set one. */
     void writeTimeout(HeadBytes out, long nowNanos) {
         if (timed) {
             out.add(TIMEOUT_LINE)
@@ -135,12 +132,12 @@ final class GrpcCall {
         }
     }
 
-    /** A backend's head: with the code, if there will be no messages. */
+    /** Inspects the upstream head, which carries the status code in a trailers-only response. */
     void answered(ParsedResponse head) {
         if (!needsTrailers()) {
             return;
         }
-        code = null; // of an attempt before, as the next
+        code = null; // this and the next may be from an earlier attempt
         answering = false;
         FieldTable fields = head.fields();
         for (int field = 0; field < fields.count(); field++) {
@@ -154,7 +151,7 @@ final class GrpcCall {
         codeInHead = code != null;
     }
 
-    /** Milliseconds after which the backend would like to see the call again; -1: never; 0 where it says nothing. */
+    /** The retry pushback in milliseconds; -1 forbids a retry, 0 if absent. */
     static long pushbackMillis(ParsedResponse head) {
         FieldTable fields = head.fields();
         for (int field = 0; field < fields.count(); field++) {
@@ -175,7 +172,7 @@ final class GrpcCall {
         return digits ? value : -1;
     }
 
-    /** The lines that end the answer. */
+    /** Reads the status code from the trailers. */
     void ended(byte[] trailers) {
         int line = 0;
         for (int i = 0; needsTrailers() && i < trailers.length; i++) {
@@ -197,7 +194,7 @@ final class GrpcCall {
         return GrpcCode.of(buffer, start, to);
     }
 
-    /** The gateway itself ends an answer that has begun. */
+    /** Ends a started response with a local status. */
     void end(ClientStream client, GrpcCode newCode, String message) {
         code = newCode;
         String lines = GrpcMessage.lines(newCode, message);
@@ -209,7 +206,7 @@ final class GrpcCall {
         }
     }
 
-    /** The gateway's own answer to a call, without messages; what its body is: of gRPC-Web the code, else nothing. */
+    /** Prepares a local response without messages. Returns its body: the status for gRPC-Web, otherwise empty. */
     byte[] answer(Exchange exchange, int status, String message) {
         GrpcCode own = GrpcCode.ofOwn(status);
         code = own;
@@ -222,18 +219,18 @@ final class GrpcCall {
         return NOTHING;
     }
 
-    /** Of the gateway's own answer. */
+    /** The content type of a local response. */
     String contentType() {
         return web == null ? CONTENT_TYPE : web.contentType();
     }
 
-    /** The code that the backend, or the gateway, has told; null so far. Of a hidden call, before any message. */
+    /** The status from the upstream or gateway, or null so far. For a transcoded call, only one sent before any message. */
     @Nullable
     GrpcCode told() {
         return active || codeInHead ? code : null;
     }
 
-    /** How the call ended; null while it has not, or where there is none. A backend that does not say has not done well. */
+    /** The final status; null if unfinished or not a call. A missing upstream status counts as UNKNOWN. */
     @Nullable
     GrpcCode code() {
         return code == null && answering ? GrpcCode.UNKNOWN : code;

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a request where filters want the whole of it before they decide: collected within bounds, and translated if that
- * is due. Most exchanges never use it. One exchange at a time; only on its loop.
+ * A request body that filters need in full: buffered up to a limit and translated if required. Most exchanges never use
+ * it. One exchange at a time; confined to its loop.
  */
 final class HeldBody implements RequestBody {
     private static final FieldName CONTENT_LENGTH = FieldName.of("content-length");
@@ -51,7 +51,7 @@ final class HeldBody implements RequestBody {
         return own == null ? collector.body() : own;
     }
 
-    /** What was collected, as it came; null when it was not asked for or there is none. */
+    /** The raw bytes; null if not requested or there is no body. */
     @Nullable
     ByteBuf wire() {
         return collector.wire();
@@ -103,7 +103,7 @@ final class HeldBody implements RequestBody {
         exchange.changes.dropTrailers();
     }
 
-    /** Whether what is to be translated is there already, or is so short that it is better held than sent without a length. */
+    /** Whether a body to translate is already buffered, or short enough to buffer and send with a length. */
     boolean isDue() {
         if (translations.isEmpty() || !(exchange.route().action() instanceof Action.Forward)) {
             return false;
@@ -128,7 +128,7 @@ final class HeldBody implements RequestBody {
             return Filter.Outcome.CONTINUE;
         }
         if (replacement != null && known != null && known.length <= mostBytes) {
-            return Filter.Outcome.CONTINUE; // a client's body is bounded by more than a filter's
+            return Filter.Outcome.CONTINUE; // a body set by a filter is exempt from the client's limits
         }
         long most = Math.min(mostBytes, maxBytes());
         if (known == null ? exchange.request.fields().contentLength() > most : known.length > most) {
@@ -149,7 +149,7 @@ final class HeldBody implements RequestBody {
         return Filter.Outcome.WAIT;
     }
 
-    /** All of the body is there. */
+    /** Translates the complete body. */
     private Filter.Outcome translateWhole(int mostBytes, Runnable then) {
         byte[] known = bytes();
         if (known == null) {
@@ -180,7 +180,7 @@ final class HeldBody implements RequestBody {
         }
     }
 
-    /** More of it has come. */
+    /** Consumes more of the body. */
     void read(ByteBuf in) {
         if (!collector.isActive()) {
             return;
@@ -198,7 +198,7 @@ final class HeldBody implements RequestBody {
         }
     }
 
-    /** Lets everything go. */
+    /** Releases all buffers. */
     void clear() {
         collector.clear();
         replacement = null;
@@ -209,7 +209,7 @@ final class HeldBody implements RequestBody {
         }
     }
 
-    /** A request's body that is there as a whole, and wanted so after its translation. One use; only on its loop. */
+    /** Translates a buffered request body into another complete body. Single use; confined to its loop. */
     private static final class WholeBody implements TranslatedBody.Taker {
         private final int mostBytes;
         private final TranslatedBody translated;
@@ -218,13 +218,13 @@ final class HeldBody implements RequestBody {
         private @Nullable Problem problem;
         private boolean done;
 
-        /** @param mostBytes of what comes out */
+        /** @param mostBytes the output size limit */
         WholeBody(Executor loop, List<Supplier<RequestTranslation>> translations, int mostBytes) {
             this.mostBytes = mostBytes;
             translated = new TranslatedBody(loop, translations, this);
         }
 
-        /** Whether it is done; if not, {@code newThen} is run when it is. */
+        /** Returns whether it finished synchronously; otherwise {@code newThen} runs on completion. */
         boolean translate(byte[] body, Runnable newThen) {
             int position = 0;
             do {
@@ -237,7 +237,7 @@ final class HeldBody implements RequestBody {
             return done;
         }
 
-        /** What is wrong with it, or null. */
+        /** The translation error, or null. */
         @Nullable
         Problem problem() {
             return problem;

@@ -8,19 +8,19 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a client's connection on which something may still be coming (RFC 9112 §9.6): what arrives at a closed socket is
- * answered with a reset, and that destroys what was sent and not read yet. So it is read on for a while, and thrown away.
+ * Lingering close (RFC 9112 §9.6). Data arriving at a closed socket triggers a reset, which destroys response bytes
+ * that the client has not read yet. So input is read and discarded for a while first.
  */
 public final class LingeringClose {
-    /** How long, at most. */
+    /** The maximum linger time. */
     public static final long NANOS = 2_000_000_000L;
 
     private LingeringClose() {}
 
     /**
-     * Sends what has been written and says that no more will come. The client closes next, or the caller after {@link #NANOS}.
+     * Flushes and shuts down output. The client closes next, or the caller does after {@link #NANOS}.
      *
-     * @param tls null: in plain text
+     * @param tls null for plaintext
      */
     public static void begin(ChannelHandlerContext own, @Nullable TlsConnection tls) {
         Channel channel = own.channel();
@@ -28,7 +28,7 @@ public final class LingeringClose {
         own.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> endOutput(channel, tls));
     }
 
-    /** Says that no more will come. */
+    /** Shuts down output. */
     public static void endOutput(Channel channel, @Nullable TlsConnection tls) {
         if (!(channel instanceof DuplexChannel duplex)) {
             channel.close();

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A listener as its connections see it: settings of the live revision, and how many there are. Thread-safe. */
+/** State shared by a listener's connections: its live settings and connection count. Thread-safe. */
 public final class ListenerGate {
     private final AtomicInteger connections = new AtomicInteger();
     private volatile Terms terms;
     private volatile @Nullable TlsFront tls;
 
     /**
-     * The settings, ready for use.
+     * Precomputed settings.
      *
-     * @param own what answers all requests in place of the document's routes; null: these do
+     * @param own an internal route that handles all requests; null to use the configured routes
      */
     public record Terms(
             String name,
@@ -61,25 +61,25 @@ public final class ListenerGate {
         }
     }
 
-    /** @param tls null: connections are in plain text */
+    /** @param tls null for plaintext */
     public ListenerGate(Listener listener, @Nullable TlsFront tls) {
         this.terms = Terms.of(listener, null);
         this.tls = tls;
     }
 
-    /** @param own answers all that comes this way, which is no client's */
+    /** @param own handles all requests on this internal listener */
     public ListenerGate(Listener listener, RoutePlan own) {
         this.terms = Terms.of(listener, own);
         this.tls = null;
     }
 
-    /** A new revision says this. */
+    /** Applies a new revision. */
     public void follow(Listener listener, @Nullable TlsFront newTls) {
         terms = Terms.of(listener, null);
         tls = newTls;
     }
 
-    /** For connections from now on; null: they are in plain text. */
+    /** The TLS setup for new connections; null for plaintext. */
     public @Nullable TlsFront tls() {
         return tls;
     }
@@ -88,17 +88,17 @@ public final class ListenerGate {
         return terms.name;
     }
 
-    /** What one address may do. */
+    /** The per-address limits. */
     public PerAddress perAddress() {
         return terms.perAddress;
     }
 
-    /** How fast one address may open connections; null: as fast as it likes. */
+    /** The connection rate limit per address; null if unlimited. */
     public @Nullable Pace pace() {
         return terms.pace;
     }
 
-    /** Whether it speaks for others, many perhaps. */
+    /** Whether the peer is a trusted proxy, which may represent many clients. */
     public boolean trusts(InetAddress peer) {
         return terms.trust.trusts(peer.getAddress());
     }
@@ -108,13 +108,13 @@ public final class ListenerGate {
         return terms;
     }
 
-    /** Counts a connection in; false when there are too many with it. */
+    /** Counts a connection; returns false if it exceeds the limit. */
     public boolean enter() {
         int most = terms.connections;
         return connections.incrementAndGet() <= most || most == 0;
     }
 
-    /** A connection that was counted in, or should have been, is gone. */
+    /** Reverses {@link #enter}, even if that returned false. */
     public void leave() {
         connections.decrementAndGet();
     }

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** All exchanges of one loop, and what they share. Only on that loop. */
+/** The exchanges of one event loop and their shared resources. Confined to that loop. */
 public final class LoopTraffic {
     private static final int MAX_SPARE = 1024;
 
@@ -37,7 +37,7 @@ public final class LoopTraffic {
     private final IdentifiedExchanges identified = new IdentifiedExchanges(this);
     private boolean draining;
 
-    /** @param certificates whose open challenges are answered */
+    /** @param certificates supplies pending ACME challenges */
     public LoopTraffic(Loop loop, UpstreamPools.Gates gates, Certificates certificates) {
         this.loop = loop;
         this.challenges = new ChallengeAnswers(certificates);
@@ -48,12 +48,12 @@ public final class LoopTraffic {
         return loop;
     }
 
-    /** What HPACK's decoders fill: used up before another list is read. */
+    /** Filled by HPACK decoders; must be consumed before the next header list is read. */
     public FieldsReader fieldsReader() {
         return fieldsReader;
     }
 
-    /** What makes heads into fields. */
+    /** Converts heads to HTTP/2 headers. */
     public FieldsWriter fieldsWriter() {
         return fieldsWriter;
     }
@@ -71,7 +71,7 @@ public final class LoopTraffic {
         return pools;
     }
 
-    /** What the plan means in bytes: made once a loop and revision. */
+    /** The route's precomputed bytes, built once per loop and revision. */
     @SuppressWarnings("ReferenceEquality") // one object for each route of a revision
     RouteSheet sheet(RoutePlan plan) {
         int id = plan.id();
@@ -86,12 +86,12 @@ public final class LoopTraffic {
         return sheet;
     }
 
-    /** Another revision is live: what was made for routes of the one before would keep all of it in memory. */
+    /** Clears prepared routes after a revision change; they would keep the old revision in memory. */
     public void forgetSheets() {
         sheets = new RouteSheet[0];
     }
 
-    /** When attempts at endpoints of the upstream are followed by others. */
+    /** The upstream's retry policy. */
     public Retries retries(UpstreamPlan plan) {
         return lane(plan).retries;
     }
@@ -121,7 +121,7 @@ public final class LoopTraffic {
         return exchange;
     }
 
-    /** Nobody refers to it any more. */
+    /** Returns an unreferenced exchange to the pool. */
     void recycle(Exchange exchange) {
         if (spare.size() < MAX_SPARE) {
             spare.addLast(exchange);
@@ -133,7 +133,7 @@ public final class LoopTraffic {
         loop.recorder().connectionOpened();
     }
 
-    /** The same connection in other hands: it has turned out to speak another protocol. */
+    /** Replaces a connection's handler after a protocol switch. */
     public void handedOver(OpenConnection from, OpenConnection to) {
         connections.remove(from);
         connections.add(to);
@@ -149,7 +149,7 @@ public final class LoopTraffic {
         return draining;
     }
 
-    /** Closes idle connections now, the others after what they have in flight. */
+    /** Closes idle connections now, and the others when their exchanges finish. */
     public void drain() {
         draining = true;
         new ArrayList<>(connections).forEach(OpenConnection::drain);
@@ -172,13 +172,13 @@ public final class LoopTraffic {
     }
 
     /**
-     * The exchanges of one loop that are under way for somebody who is known. Those that go on for long (WebSockets, event
-     * streams) are ended when what showed who it is no longer holds. Requests only enter and leave a list; it is looked through
-     * when something was revoked or somebody's time is over. Only on its loop.
+     * The authenticated exchanges in progress on one loop. Long-lived ones (WebSockets, event streams) are ended when
+     * their credential becomes invalid. Requests only join and leave a list, which is scanned after a revocation or
+     * expiry. Confined to its loop.
      */
     static final class IdentifiedExchanges {
         private static final long LOOK_EVERY_MILLIS = 500;
-        /** Also without a reason, for what was revoked in the moment in which somebody was let in. */
+        /** An unconditional scan catches revocations that raced with authentication. */
         private static final long LOOK_ANYWAY_MILLIS = 30_000;
 
         private final LoopTraffic traffic;
@@ -206,7 +206,7 @@ public final class LoopTraffic {
             }
         }
 
-        @SuppressWarnings("ReferenceEquality") // exchanges are used again, and are equal to nothing else
+        @SuppressWarnings("ReferenceEquality") // exchanges are pooled and compared by identity
         void leave(Exchange exchange) {
             if (exchange.tenure == null) {
                 return;
@@ -260,7 +260,7 @@ public final class LoopTraffic {
                 }
             }
             for (Exchange exchange : over) {
-                if (exchange.tenure != null) { // else it has ended with another one
+                if (exchange.tenure != null) { // otherwise it ended along with another exchange
                     exchange.endTenure();
                 }
             }

@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
-/** A client's connection, as those see it who end all of them. Only on its loop. */
+/** A client connection that can be drained or aborted. Confined to its loop. */
 public interface OpenConnection {
-    /** Ends it as soon as nothing is in flight; new requests are not taken, where the wire can say so. */
+    /** Closes once idle, and rejects new requests if the protocol can signal that. */
     void drain();
 
     /** Closes it at once. */

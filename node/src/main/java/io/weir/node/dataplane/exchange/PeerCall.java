@@ -12,7 +12,7 @@ import io.weir.policy.api.PeerAnswer;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
-/** One question to another node's cache, and its answer; belongs to no client. Only on its loop. */
+/** One request to another node's cache, independent of any client. Confined to its loop. */
 final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     private static final long SILENCE_NANOS = 1_000_000_000L;
 
@@ -56,7 +56,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
         }
     }
 
-    /** It is of no use any more. */
+    /** Aborts the call. */
     private void cut() {
         UpstreamStream open = stream;
         stream = null;
@@ -123,7 +123,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     public void onHead(
             ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         if (framing == BodyReader.Framing.CHUNKED || framing == BodyReader.Framing.CLOSE) {
-            cut(); // a peer says how much it sends
+            cut(); // peers always send a content length
             return;
         }
         answering = true;

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Who is at the other end of one connection, under the trust of the live revision. Only on its loop. */
+/** Caches a connection's {@link Peer} for the live revision's trusted networks. Confined to its loop. */
 public final class PeerView {
     private final ListenerGate gate;
     private final boolean secure;
@@ -20,7 +20,7 @@ public final class PeerView {
         this.secure = secure;
     }
 
-    @SuppressWarnings("ReferenceEquality") // anew when a revision changes the trust
+    @SuppressWarnings("ReferenceEquality") // recomputed when a revision changes the trusted networks
     public Peer of(Channel channel) {
         Trust trust = gate.terms().trust();
         Peer known = peer;

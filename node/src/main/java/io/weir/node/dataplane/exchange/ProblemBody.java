@@ -5,7 +5,7 @@ import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Spells a problem as JSON (RFC 9457). */
+/** Serializes a problem as JSON (RFC 9457). */
 final class ProblemBody {
     static final String CONTENT_TYPE = "application/problem+json";
 

@@ -5,7 +5,7 @@ import io.weir.node.state.Freshness;
 import io.weir.protocol.http.HeadFault;
 import io.weir.protocol.http.Problem;
 
-/** The problems that the data plane itself answers; each has a row in {@code docs/errors.md}. */
+/** The problems returned by the data plane; each has a row in {@code docs/errors.md}. */
 final class Problems {
     static final Problem NO_ROUTE = Problem.of(404, "no-route", "No route matches the request");
     static final Problem METHOD_NOT_ALLOWED = Problem.of(405, "method-not-allowed", "Method not allowed");

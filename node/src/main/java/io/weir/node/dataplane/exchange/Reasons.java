@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-/** Reason phrases of the answers that the gateway gives itself. */
+/** Reason phrases for local responses. */
 final class Reasons {
     private Reasons() {}
 

@@ -9,7 +9,7 @@ import io.weir.protocol.http.RequestHead;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** A backend's head whose addresses are those that clients have. Only what changes is written anew. */
+/** Rewrites upstream URLs in a response head to their client-facing form. Only changed values are rewritten. */
 final class RelocatedHead {
     private static final FieldName LOCATION = FieldName.of("location");
     private static final FieldName CONTENT_LOCATION = FieldName.of("content-location");
@@ -17,7 +17,7 @@ final class RelocatedHead {
     private RelocatedHead() {}
 
     /**
-     * @param request whose client has a name for this host
+     * @param request supplies the client-facing host
      * @param endpoint {@code host:port}
      */
     static ParsedResponse of(ParsedResponse head, Relocation relocation, RequestHead request, String endpoint) {

@@ -6,7 +6,7 @@ import io.weir.protocol.http.ParsedRequest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** A request's head as it could have been sent again: in normal form, without what was meant for the connection. */
+/** Serializes a request head for reissue: normalized and without hop-by-hop headers. */
 final class RepeatedHead {
     private RepeatedHead() {}
 

@@ -100,7 +100,7 @@ final class RequestChanges implements UpstreamRequest {
         return new String(from.bytes(), start, from.length() - start, StandardCharsets.ISO_8859_1);
     }
 
-    /** The client's, where the gateway passes it on; several with a comma between, cookies with a semicolon. */
+    /** The client's header value, if it is forwarded. Values are joined by commas, cookies by semicolons. */
     private @Nullable String clientHeader(FieldName name) {
         ParsedRequest request = exchange.request;
         FieldTable fields = request.fields();

@@ -8,8 +8,8 @@ import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.ParsedRequest;
 
 /**
- * The id of one exchange, and the header that has it: the client's value if it is a sound one, else one made here. The header is
- * {@code X-Request-Id} until a policy names another one. Reused.
+ * An exchange's request id: the client's value if valid, otherwise a generated one. The header is {@code X-Request-Id}
+ * unless a policy names another. Reused.
  */
 final class RequestId {
     private static final int MAX_LENGTH = 128;
@@ -20,7 +20,7 @@ final class RequestId {
     private int length;
     private RequestIdHeader header = RequestIdHeader.DEFAULT;
 
-    /** By a policy. */
+    /** Takes the id from the header that a policy configures. */
     void take(ParsedRequest request, Loop loop, RequestIdHeader from, boolean trust) {
         header = from;
         FieldTable fields = request.fields();
@@ -91,12 +91,12 @@ final class RequestId {
         }
     }
 
-    /** The whole header line. */
+    /** Writes the complete header line. */
     void writeTo(HeadBytes out) {
         out.add(header.lineStart()).add(bytes, 0, length).line();
     }
 
-    /** Whether a message has this header where it is not {@code X-Request-Id}, which {@link KnownField} knows. */
+    /** Whether this is the custom id header. {@link KnownField} covers {@code X-Request-Id}. */
     boolean isIn(byte[] buffer, FieldTable fields, int field) {
         return header != RequestIdHeader.DEFAULT
                 && header.name().matches(buffer, fields.nameStart(field), fields.nameEnd(field));

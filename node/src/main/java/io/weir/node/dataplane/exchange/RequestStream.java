@@ -7,23 +7,23 @@ import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import org.jspecify.annotations.Nullable;
 
-/** A request's body on its way to a backend, framed as the backend can read it. One attempt at a time. */
+/** Sends a request body in the framing that the upstream requires. One attempt at a time. */
 final class RequestStream {
     private @Nullable UpstreamStream stream;
     private Form form = Form.AS_IS;
     private boolean chunked;
     private @Nullable BodyReader chunks;
 
-    /** What has to be done with the body. */
+    /** The framing conversion. */
     private enum Form {
         AS_IS,
-        /** Its end is told beside it, and the backend cannot be told so: put into chunks. */
+        /** The body has no length or in-band end, so it is chunked for HTTP/1.1. */
         CHUNK,
-        /** The backend knows no chunks: taken out of them. */
+        /** The upstream protocol has no chunked encoding. */
         UNCHUNK
     }
 
-    /** @param length of the body that the head tells, or -1 */
+    /** @param length the declared body length, or -1 */
     void begin(UpstreamStream newStream, Framing framing, long length) {
         stream = newStream;
         boolean frames = newStream.framesBodies();
@@ -39,12 +39,12 @@ final class RequestStream {
         chunked = !frames && (framing == Framing.CHUNKED || form == Form.CHUNK);
     }
 
-    /** Whether the body goes there in chunks. */
+    /** Whether the body is sent chunked. */
     boolean isChunked() {
         return chunked;
     }
 
-    /** A part of the body; takes the buffer over. {@code last}: all is there now, with {@code trailers}. */
+    /** Sends a body part and takes ownership of the buffer. {@code last} ends the body with {@code trailers}. */
     void part(ByteBuf part, boolean last, byte[] trailers) {
         UpstreamStream to = stream;
         if (to == null) {

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Writes the head that an endpoint receives: path and host in the form that was routed, nothing that was meant for this
- * hop, what the gateway knows of the client. Lines that stay are copied in runs. One loop.
+ * Writes the upstream request head: path and host as routed, without hop-by-hop headers, with forwarding headers.
+ * Unchanged lines are copied in runs. Confined to one loop.
  */
 final class RequestWriter {
     private static final byte[] VERSION = Octets.ascii(" HTTP/1.1\r\n");
@@ -27,8 +27,8 @@ final class RequestWriter {
     private RequestWriter() {}
 
     /**
-     * @param chunked whether the body goes there in chunks
-     * @param trailers whether the wire carries the answer's trailers, so that asking for them is of use
+     * @param chunked whether the body is sent chunked
+     * @param trailers whether the protocol carries response trailers, so that they are worth requesting
      */
     static void write(HeadBytes out, Exchange exchange, boolean chunked, boolean trailers) {
         ParsedRequest request = exchange.request;
@@ -190,7 +190,7 @@ final class RequestWriter {
         };
     }
 
-    /** Whether the field is one that only gateways may say, from somebody who is none. */
+    /** Whether this is a proxy-only header sent by an untrusted peer. */
     static boolean isUnbelieved(int known, boolean trusted) {
         return switch (known) {
             case KnownField.X_FORWARDED_FOR,

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a route's edits and rewrite mean in bytes. Immutable. */
+/** A route's header edits and path rewrite, precomputed as bytes. Immutable. */
 final class RouteSheet {
     private static final FieldName VIA = FieldName.of("via");
     private static final String TYPE = "Content-Type";
@@ -26,20 +26,20 @@ final class RouteSheet {
     final byte[] requestLines;
     final byte[] responseLines;
 
-    /** The same for the gateway's own answers: these know of what type they are. */
+    /** The lines for local responses, which keep their own content type. */
     final byte[] ownAnswerLines;
 
-    /** Bits of {@link ClientFields} that edits have the say about. */
+    /** Bits of {@link ClientFields} that edits override. */
     final int withheld;
 
-    /** Whether answers say that they came through here. */
+    /** Whether responses get a {@code Via} header. */
     final boolean tellsVia;
 
     final boolean rewrites;
     final int prefixLength;
     final byte[] replacement;
 
-    /** Null: addresses in answers stay as they are. */
+    /** Null if URLs in responses are not rewritten. */
     final @Nullable Relocation relocation;
 
     final byte[] fixedBody;
@@ -73,7 +73,7 @@ final class RouteSheet {
         relocation = Relocation.of(plan.rewrite().orElse(null));
     }
 
-    /** What is set is removed first. */
+    /** Includes the headers to set, which are removed first. */
     private static FieldName[] removed(FieldEdits edits) {
         return Stream.concat(edits.remove().stream(), edits.set().keySet().stream())
                 .map(FieldName::of)
@@ -107,7 +107,7 @@ final class RouteSheet {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Names of what edits remove from requests, or replace; not to be modified. */
+    /** Request headers that edits remove or replace. Must not be modified. */
     FieldName[] requestRemoved() {
         return requestRemoved;
     }
@@ -121,10 +121,10 @@ final class RouteSheet {
     }
 
     /**
-     * Writes what an answer gets if it does not say so already.
+     * Writes the default headers that the response lacks.
      *
-     * @param fields null: it has none at all
-     * @param extra lines that it gets besides
+     * @param fields null if it has no headers
+     * @param extra other lines being added
      */
     void addMissing(HeadBytes out, byte[] buffer, @Nullable FieldTable fields, byte[] extra, int extraLength) {
         VaryLine line = vary;
@@ -156,7 +156,7 @@ final class RouteSheet {
         return false;
     }
 
-    /** What all answers of a route depend on, said once ({@code Vary}, RFC 9110 §12.5.5), whoever else says it. Immutable. */
+    /** A {@code Vary} value (RFC 9110 §12.5.5) added to all responses of a route, unless already present. Immutable. */
     private static final class VaryLine {
         private static final FieldName VARY = FieldName.of("vary");
         private static final byte[] BEGIN = Octets.ascii("Vary: ");
@@ -164,7 +164,7 @@ final class RouteSheet {
         private final byte[] name;
         private final byte[] lower;
 
-        /** @param name of a field of requests */
+        /** @param name a request header name */
         VaryLine(String name) {
             this.name = Octets.ascii(name);
             this.lower = Octets.ascii(name.toLowerCase(Locale.ROOT));
@@ -174,7 +174,7 @@ final class RouteSheet {
             out.add(BEGIN).add(name).line();
         }
 
-        /** Whether a head has it already, or says that its answer depends on everything. */
+        /** Whether the head already has this value or {@code Vary: *}. */
         boolean isSaid(byte[] buffer, FieldTable fields) {
             for (int field = 0; field < fields.count(); field++) {
                 if (VARY.matches(buffer, fields.nameStart(field), fields.nameEnd(field))
@@ -185,7 +185,7 @@ final class RouteSheet {
             return false;
         }
 
-        /** Whether lines, each with CR LF, have it already. */
+        /** Whether the CRLF-terminated lines already have this value. */
         boolean isSaid(byte[] lines, int length) {
             int start = 0;
             for (int at = 0; at < length; at++) {

@@ -14,11 +14,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stored answer on its way to a client, or one that is still arriving for somebody else, as fast as the client takes it; the
- * bytes are shared, not copied. Only on the loop.
+ * Sends a stored response, or one still being fetched for another request, at the client's pace. Bytes are shared, not
+ * copied. Confined to its loop.
  */
 final class Serving {
-    /** So much is handed to the wire at a time. */
+    /** Bytes written at a time. */
     private static final int PIECE = 64 * 1024;
 
     private final Exchange exchange;
@@ -52,7 +52,7 @@ final class Serving {
         round++;
     }
 
-    /** The answer's body is held, and let go when all of it has been handed to the wire, which holds what it writes. */
+    /** Takes over the retained body and releases it once all is written. The transport retains its own slices. */
     void start(ServedAnswer answer) {
         body = answer.body();
         start(answer.head(), answer.start(), answer.length());
@@ -83,7 +83,7 @@ final class Serving {
         goOn();
     }
 
-    /** What there is now and lies in one piece of what is left, maybe nothing. */
+    /** The next available contiguous bytes; may be empty. */
     private ByteBuf next() {
         LiveAnswer.Body source = arriving;
         int most = (int) Math.min(PIECE, end - position);
@@ -152,7 +152,7 @@ final class Serving {
         });
     }
 
-    /** A part of a stored body as a wire writes it: the bytes where they lie, which are held until the last of them are written. */
+    /** A zero-copy slice of a stored body, which it retains until fully written. */
     private static final class HeldBytes extends UnpooledDirectByteBuf {
         private final StoredBody body;
 
@@ -161,7 +161,7 @@ final class Serving {
             this.body = body;
         }
 
-        /** Of a body that the caller holds: what lies in one piece there from {@code position} on, {@code most} bytes at most. */
+        /** Up to {@code most} contiguous bytes from {@code position}. The caller must hold a reference to the body. */
         static ByteBuf of(StoredBody body, long position, int most) {
             ByteBuffer bytes = body.from(position, most);
             if (!bytes.isDirect()) {

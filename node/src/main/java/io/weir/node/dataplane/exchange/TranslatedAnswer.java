@@ -16,19 +16,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between a backend's wire and {@link Forwarding}, which sees the translated answer as if the backend had sent it: so
- * retries, limits, counters and the cache go by what the client sees. The client's side pulls: nothing is translated that it
- * does not take yet, and the backend is not read meanwhile. One attempt; only on its loop.
+ * Translates a response between the upstream connection and {@link Forwarding}, so that retries, limits, counters and
+ * the cache see what the client sees. Pull-based: translation and upstream reads pause while the client is not
+ * writable. One attempt; confined to its loop.
  */
 final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
-    /** So much is handed on at a time. */
+    /** Bytes passed on at a time. */
     private static final int PART = 64 * 1024;
 
     private final Exchange exchange;
     private final Forwarding to;
     private final UpstreamStream from;
 
-    /** The first is the client's neighbour, the last the backend's. */
+    /** Ordered from the client side to the upstream side. */
     private final TranslationChain chain;
 
     private final List<byte[]> parts = new ArrayList<>(2);
@@ -87,7 +87,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         }
     }
 
-    /** Whether all behind the head can go through without being looked at. */
+    /** Whether everything after the head can pass through unchanged. */
     private boolean isUntouched(ParsedResponse answer, ParsedResponse said) {
         return chain.isAsIs()
                 && exchange.changes.ownTarget == null
@@ -142,7 +142,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         return bytes;
     }
 
-    /** The backend has said everything; its connection is for others now. */
+    /** Called when the upstream response is complete and its connection is free for reuse. */
     private void isComplete(byte[] lines) {
         exchange.call.ended(lines);
         complete = true;
@@ -150,12 +150,12 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         chain.giveEnd(lines);
     }
 
-    /** Whether what comes next does not depend on the backend or the client, but on work elsewhere. */
+    /** Whether progress depends on asynchronous work rather than the upstream or client. */
     boolean waits() {
         return chain.waits();
     }
 
-    /** The client's side takes more again. */
+    /** Called when the client becomes writable. */
     void goOn() {
         chain.run(null);
     }
@@ -225,17 +225,17 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         }
     }
 
-    /** The head that the client is to see. */
+    /** Receives the translated head. */
     @Override
     public void head(ParsedResponse answer) {
         head = answer;
-        // RFC 9112 §6.3: whatever is said, the client takes it for the next answer.
+        // RFC 9112 §6.3: the client would parse any body as the next response.
         int status = answer.status();
         bodiless = exchange.request.method() == Method.HEAD || status == 204 || status == 304;
         left = bodiless ? -1 : answer.fields().contentLength();
     }
 
-    /** More of what the client is to see. */
+    /** Receives translated body bytes. */
     @Override
     public void body(byte[] bytes) {
         if (bodiless) {
@@ -244,14 +244,14 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         if (left >= 0) {
             left -= bytes.length;
             if (left < 0) {
-                chain.cut(null); // it would be taken for the next answer
+                chain.cut(null); // the excess would be parsed as the next response
             }
         }
         parts.add(bytes);
         partsLength += bytes.length;
     }
 
-    /** The client is to see no more. */
+    /** Ends the translated body. */
     @Override
     public void end(byte[] lines) {
         if (left > 0 || !begun && head == null) {
@@ -260,7 +260,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         trailers = bodiless ? Chunks.NO_TRAILERS : lines;
     }
 
-    /** The attempt is over, whatever became of it. */
+    /** Called when the attempt ends, with any outcome. */
     void close() {
         chain.close();
     }

@@ -12,11 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * A request's body on its way through translations. The side that takes it pulls, and the client is not read while something
- * waits here. One for an exchange, whatever attempts there are; only on its loop.
+ * Streams a request body through translations. Pull-based: the client is not read while data is pending here. One per
+ * exchange, across all attempts; confined to its loop.
  */
 final class TranslatedBody implements TranslationChain.Outlet {
-    /** So much is handed on at a time. */
+    /** Bytes passed on at a time. */
     static final int PART = 64 * 1024;
 
     private final Taker taker;
@@ -27,22 +27,22 @@ final class TranslatedBody implements TranslationChain.Outlet {
     private boolean complete;
     private boolean said;
 
-    /** Whom the translated body is for. */
+    /** The consumer of the translated body. */
     interface Taker {
-        /** Whether it takes more now; when it does again it calls {@link #goOn}. */
+        /** Whether it accepts more now. If not, it calls {@link #goOn} once it does. */
         boolean takesMore();
 
-        /** A part, without framing; takes the buffer over. {@code last}: all is there now. */
+        /** Receives an unframed part and takes ownership of the buffer. {@code last} ends the body. */
         void part(ByteBuf part, boolean last);
 
-        /** All that was given is translated: there may be more. */
+        /** All input has been translated; more may be supplied. */
         void wantsMore();
 
-        /** It cannot be translated. */
+        /** Translation failed. */
         void refused(Problem problem);
     }
 
-    /** @param translations the first is told what the client sends */
+    /** @param translations the first receives the client's body */
     TranslatedBody(Executor loop, List<Supplier<RequestTranslation>> translations, Taker taker) {
         this.taker = taker;
         List<Supplier<RequestTranslation>> fromTaker = new ArrayList<>(translations.size());
@@ -57,7 +57,7 @@ final class TranslatedBody implements TranslationChain.Outlet {
         return !allGiven && !chain.hasWork();
     }
 
-    /** More of what the client sends, without framing. {@code last}: there is no more. */
+    /** Supplies unframed client data. {@code last} ends the body. */
     void give(ByteBuf data, boolean last) {
         if (data.isReadable()) {
             byte[] bytes = new byte[data.readableBytes()];
@@ -71,17 +71,17 @@ final class TranslatedBody implements TranslationChain.Outlet {
         goOn();
     }
 
-    /** The taker takes more again. */
+    /** Called when the consumer accepts data again. */
     void goOn() {
         chain.run(null);
     }
 
-    /** Whether all of it has been handed on. */
+    /** Whether all output has been delivered. */
     boolean isSaid() {
         return said;
     }
 
-    /** Whether what comes next depends on work elsewhere alone. */
+    /** Whether progress depends only on asynchronous work. */
     boolean waits() {
         return chain.waits();
     }

@@ -11,19 +11,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Translations of one body behind one another, of an answer or of a request. Whom the body is for pulls: nothing is translated
- * that is not taken yet. Only on its loop.
+ * A pipeline of translations for one request or response body. Pull-based: nothing is translated until the consumer can
+ * accept it. Confined to its loop.
  */
 final class TranslationChain {
     private static final Logger LOG = LoggerFactory.getLogger(TranslationChain.class);
 
-    /** Others wait for the loop meanwhile. */
+    /** The time slice, after which the chain yields the event loop. */
     private static final long TURN_NANOS = 1_000_000;
 
     private final Executor loop;
     private final Outlet outlet;
 
-    /** The first speaks to the outlet, the last is told what comes. */
+    /** The first writes to the outlet; the last receives the input. */
     private final TranslationStage[] stages;
 
     private @Nullable Problem refusal;
@@ -32,22 +32,22 @@ final class TranslationChain {
     private boolean cut;
     private boolean closed;
 
-    /** Whom the body is for. */
+    /** The consumer of the output. */
     interface Outlet {
-        /** Whether more is of use now; who says no calls {@link #run} when it is again. */
+        /** Whether it accepts more now. If not, it calls {@link #run} once it does. */
         boolean takesMore();
 
-        /** An answer's; valid during the call only. */
+        /** Receives a response head, valid only during the call. */
         void head(ParsedResponse said);
 
         void body(byte[] bytes);
 
         void end(byte[] trailers);
 
-        /** Another piece of work is done: what has gathered may be much. */
+        /** Called after each step, to flush output if much has accumulated. */
         void relieve();
 
-        /** All is done that can be for now. */
+        /** Called when no more progress is possible for now. */
         void conclude();
     }
 
@@ -74,7 +74,7 @@ final class TranslationChain {
         return outlet;
     }
 
-    /** Tells an answer's head at once, and lets nobody go on yet. */
+    /** Delivers a response head immediately, without running the chain further. */
     void tellHead(ParsedResponse head) {
         running = true;
         try {
@@ -85,17 +85,17 @@ final class TranslationChain {
         running = false;
     }
 
-    /** More of the body; {@link #run} has to follow. */
+    /** Queues body data; call {@link #run} afterwards. */
     void give(byte[] data) {
         stages[stages.length - 1].give(data);
     }
 
-    /** There is no more of it. */
+    /** Queues the end of the body. */
     void giveEnd(byte[] trailers) {
         stages[stages.length - 1].giveEnd(trailers);
     }
 
-    /** Lets the translations do what they can now, after {@code first}. */
+    /** Runs {@code first}, then the translations as far as possible. */
     void run(@Nullable Runnable first) {
         if (closed || running) {
             return;
@@ -139,7 +139,7 @@ final class TranslationChain {
         run(null);
     }
 
-    /** What is nearest to the outlet goes first: so nothing gathers between translations. */
+    /** Stages nearest the outlet run first, so that data does not accumulate between them. */
     private boolean step() {
         for (TranslationStage stage : stages) {
             if (stage.waits()) {
@@ -152,7 +152,7 @@ final class TranslationChain {
         return false;
     }
 
-    /** Whether something was given that has not been translated. */
+    /** Whether any input is still untranslated. */
     boolean hasWork() {
         for (TranslationStage stage : stages) {
             if (stage.hasWork()) {
@@ -162,7 +162,7 @@ final class TranslationChain {
         return false;
     }
 
-    /** Whether what comes next depends on work elsewhere alone. */
+    /** Whether progress depends only on asynchronous work. */
     boolean waits() {
         for (TranslationStage stage : stages) {
             if (stage.waits()) {
@@ -172,7 +172,7 @@ final class TranslationChain {
         return false;
     }
 
-    /** Whether one of them has ended what it says, so that the rest of what comes is of no use. */
+    /** Whether a stage has ended its output, so that the remaining input is not needed. */
     boolean isSaid() {
         for (TranslationStage stage : stages) {
             if (stage.isOver()) {
@@ -182,7 +182,7 @@ final class TranslationChain {
         return false;
     }
 
-    /** Whether everything behind the head can go through without being looked at. */
+    /** Whether everything after the head can pass through unchanged. */
     boolean isAsIs() {
         for (TranslationStage stage : stages) {
             if (!stage.isAsIs()) {
@@ -192,7 +192,7 @@ final class TranslationChain {
         return !cut;
     }
 
-    /** The body cannot be completed. */
+    /** Aborts the body. */
     void cut(@Nullable Problem problem) {
         cut = true;
         refusal = refusal == null ? problem : refusal;
@@ -202,7 +202,7 @@ final class TranslationChain {
         return cut;
     }
 
-    /** Why, if somebody has said so. */
+    /** The reason for aborting, if one was given. */
     @Nullable
     Problem refusal() {
         return refusal;
@@ -212,7 +212,7 @@ final class TranslationChain {
         return closed;
     }
 
-    /** Nothing more comes, whatever became of it. */
+    /** Closes all stages, whatever the outcome. */
     void close() {
         if (!closed) {
             closed = true;

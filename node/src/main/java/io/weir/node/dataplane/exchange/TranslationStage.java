@@ -10,12 +10,12 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** One translation of a chain, with what it was given and has not been told yet. One body's; only on its loop. */
+/** One translation in a chain, with its queued input. One body; confined to its loop. */
 final class TranslationStage implements AnswerTranslation.Answer, RequestTranslation.Request {
     private final TranslationChain chain;
     private final BodyTranslation<? super TranslationStage> translation;
 
-    /** Whom it speaks to; null: the one whom the chain is for. */
+    /** The downstream stage; null for the outlet. */
     private final @Nullable TranslationStage next;
 
     private final ArrayDeque<byte[]> data = new ArrayDeque<>(2);
@@ -36,13 +36,13 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         this.next = next;
     }
 
-    /** An answer's head is told at once: nothing can have gone before it. */
+    /** Delivers the response head immediately, since nothing can be queued before it. */
     void tellHead(ParsedResponse head) {
         busy = true;
         ((AnswerTranslation) translation).onHead(head, this);
     }
 
-    /** It will be told. */
+    /** Queues input. */
     void give(byte[] bytes) {
         if (asIs) {
             body(bytes);
@@ -51,7 +51,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         }
     }
 
-    /** It will be told that there is no more. */
+    /** Queues the end of input. */
     void giveEnd(byte[] lines) {
         if (asIs) {
             end(lines);
@@ -60,17 +60,17 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         }
     }
 
-    /** Whether everything behind the head goes through it as it is. */
+    /** Whether everything after the head passes through unchanged. */
     boolean isAsIs() {
         return asIs;
     }
 
-    /** Whether it waits for work elsewhere. */
+    /** Whether it is waiting for asynchronous work. */
     boolean waits() {
         return waits;
     }
 
-    /** Whether it has said all that it will. */
+    /** Whether its output has ended. */
     boolean isOver() {
         return over;
     }
@@ -80,7 +80,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         return !over && !asIs && (busy || waits || !data.isEmpty() || trailers != null && !endTold);
     }
 
-    /** Tells it one thing, or lets it go on with what it was told; false: there is nothing to do. */
+    /** Delivers one input or continues the previous one. Returns false if there is nothing to do. */
     boolean step() {
         if (!hasWork() || waits) {
             return false;
@@ -88,7 +88,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         if (busy) {
             busy = translation.goesOn(this) && !over;
             if (!busy && !waits && endTold && !over) {
-                cut(); // all has been told, and it has not ended
+                cut(); // the input has ended but the output has not
             }
             return true;
         }
@@ -104,7 +104,6 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         return true;
     }
 
-    /** Nothing more comes of it. */
     void close() {
         over = true;
         data.clear();

@@ -4,14 +4,14 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** The networks whose word about a client's address counts. Immutable. */
+/** The proxy networks trusted to report a client's address. Immutable. */
 public final class Trust {
     static final Trust NOBODY = new Trust(List.of());
 
     private final byte[][] networks;
     private final int[] bits;
 
-    /** @param cidrs {@code 10.0.0.0/8}, {@code ::1}: valid, as the document's validation has seen */
+    /** @param cidrs already validated, such as {@code 10.0.0.0/8} or {@code ::1} */
     Trust(List<String> cidrs) {
         networks = new byte[cidrs.size()][];
         bits = new int[cidrs.size()];
@@ -23,7 +23,7 @@ public final class Trust {
         }
     }
 
-    /** The bytes of an address in figures. */
+    /** Parses an IP literal. */
     private static byte[] literal(String address) {
         try {
             return InetAddress.getByName(address).getAddress();

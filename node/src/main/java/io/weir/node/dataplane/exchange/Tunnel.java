@@ -8,16 +8,16 @@ import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.Recorder;
 
 /**
- * An exchange after its 101: the bytes of a WebSocket go both ways, untouched, until both sides have ended. The gateway
- * says one thing of its own, and only between two frames: a Close with 1001 (going away) when the node is drained or a time
- * has passed, with 1008 (policy violation) when the client is no longer known. Only on its loop.
+ * Relays WebSocket bytes unchanged after a 101 until both sides have ended. The gateway only inserts a Close, at a
+ * frame boundary: 1001 (going away) on drain or timeout, 1008 (policy violation) when the client's credential becomes
+ * invalid. Confined to its loop.
  */
 final class Tunnel {
-    /** How long the two have to say goodbye, once one of them or the gateway has. */
+    /** Time allowed for the closing handshake, once either side or the gateway starts it. */
     private static final long CLOSING_NANOS = 5_000_000_000L;
 
     private static final byte CLOSE = (byte) 0x88;
-    /** The second bytes of the codes 1001 and 1008 (RFC 6455 §7.4.1). */
+    /** The low bytes of the codes 1001 and 1008 (RFC 6455 §7.4.1). */
     private static final byte GOING_AWAY = (byte) 0xe9;
 
     private static final byte POLICY_VIOLATION = (byte) 0xf0;
@@ -33,12 +33,11 @@ final class Tunnel {
     private boolean leaving;
     private boolean over;
 
-    /** One direction. */
     private static final class Way {
         final FrameScanner frames = new FrameScanner();
-        /** The gateway has had the last word: what still comes is not passed on. */
+        /** The gateway has sent Close; further data is dropped. */
         boolean cut;
-        /** It is to have it now, behind what was just passed on. */
+        /** Close is due right after the bytes just forwarded. */
         boolean cutsNow;
 
         boolean ended;
@@ -53,7 +52,7 @@ final class Tunnel {
         lastNanos = lifetime == 0 ? Long.MAX_VALUE : System.nanoTime() + lifetime;
     }
 
-    /** After the 101, with what came behind it. */
+    /** Starts the tunnel with any bytes that followed the 101. */
     void begin(ByteBuf in, int start, int length, boolean draining) {
         exchange.bodyReader().beginFrames(-1);
         recorder().tunnelOpened(exchange.route());
@@ -78,7 +77,7 @@ final class Tunnel {
         }
     }
 
-    /** Takes what the backend can take now. */
+    /** Consumes client bytes if the upstream is writable. */
     void fromClient(ByteBuf in) {
         if (toBackend.ended || !backend.isWritable()) {
             return;
@@ -101,7 +100,7 @@ final class Tunnel {
         moved();
     }
 
-    /** {@code ended}: nothing more comes from it. */
+    /** {@code ended}: the upstream has closed its side. */
     void fromBackend(ByteBuf in, int start, int length, boolean ended) {
         int passed = pass(toClient, in, start, start + length);
         exchange.record.bytesOut += passed;
@@ -119,7 +118,7 @@ final class Tunnel {
         moved();
     }
 
-    /** How many of the bytes go on; the scanner has seen all of them. */
+    /** Scans all the bytes and returns how many to forward. */
     private int pass(Way way, ByteBuf in, int start, int end) {
         FrameScanner frames = way.frames;
         if (!leaving || way.cut || frames.closed()) {
@@ -132,7 +131,7 @@ final class Tunnel {
         return (way.cutsNow ? boundary : end) - start;
     }
 
-    /** What was sent may have been the last, and its wire may have said so already. */
+    /** The write may have been the last, and may already have ended the tunnel. */
     private void moved() {
         if (over) {
             return;
@@ -148,13 +147,13 @@ final class Tunnel {
         }
     }
 
-    /** What showed who the client is holds no longer. */
+    /** Closes because the client's credential is no longer valid. */
     void refuse() {
         code = POLICY_VIOLATION;
         leave();
     }
 
-    /** The node is drained, or the time is over: says so to both sides, between two frames. */
+    /** Sends Close to both sides at the next frame boundary, on drain or timeout. */
     void leave() {
         if (leaving) {
             return;
@@ -183,7 +182,7 @@ final class Tunnel {
     private void sayGoodbyeToBackend() {
         toBackend.cut = true;
         toBackend.cutsNow = false;
-        // To backends frames are masked; these bytes are known to everybody, and so is what they hide.
+        // Frames to servers must be masked. A zero mask suffices for this fixed payload.
         backend.send(Unpooled.wrappedBuffer(new byte[] {CLOSE, (byte) 0x82, 0, 0, 0, 0, 0x03, code}), false);
     }
 
@@ -191,7 +190,7 @@ final class Tunnel {
         backend.setReading(true);
     }
 
-    /** Nothing has moved for too long, or the lifetime is over, or the goodbye takes too long. */
+    /** Handles the idle, lifetime and closing timeouts. */
     void onDeadline() {
         if (leaving || toBackend.ended || toClient.ended) {
             finish();
@@ -200,7 +199,7 @@ final class Tunnel {
         }
     }
 
-    /** The backend's connection is no more. */
+    /** Called when the upstream connection closes. */
     void onBackendGone() {
         if (toClient.ended || leaving) {
             finish();
@@ -209,7 +208,7 @@ final class Tunnel {
         }
     }
 
-    /** The exchange is not this tunnel's any more. */
+    /** Detaches the tunnel from its exchange. */
     void isOver() {
         over = true;
     }

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a request on its way to a backend: as it comes from the client, as it was held, or translated; and once more where an
- * attempt came to nothing. One exchange at a time; only on its loop.
+ * Sends a request body upstream (streamed, buffered or translated) and replays it on retries. One exchange at a time;
+ * confined to its loop.
  */
 final class Upload implements TranslatedBody.Taker {
     private final Exchange exchange;
@@ -28,14 +28,14 @@ final class Upload implements TranslatedBody.Taker {
         this.forwarding = forwarding;
     }
 
-    /** Before the first attempt, at an endpoint that speaks this. */
+    /** Call before the first attempt, with the upstream's protocol. */
     void prepare(UpstreamProtocol protocol) {
         byte[] own = exchange.held.replacement;
         ByteBuf collected = own == null ? exchange.held.wire() : Unpooled.wrappedBuffer(own);
         if (collected != null) {
             replay.keepWhole(collected);
         }
-        // What HTTP/2 refuses has not been acted upon: then all can be sent again.
+        // A stream refused by HTTP/2 was not processed, so any request can be resent.
         boolean mayBeRefused = protocol != UpstreamProtocol.HTTP_1_1;
         if (!exchange.bodyReader().ended() && !exchange.changes.retriedMethod().isIdempotent() && !mayBeRefused) {
             replay.giveUp();
@@ -45,12 +45,12 @@ final class Upload implements TranslatedBody.Taker {
         }
     }
 
-    /** Another attempt begins. */
+    /** Resets for another attempt. */
     void rewind() {
         sent = false;
     }
 
-    /** Before the head goes to {@code to}. */
+    /** Call before the head is sent to {@code to}. */
     void begin(UpstreamStream to) {
         byte[] own = exchange.held.replacement;
         long told = translated == null ? exchange.request.fields().contentLength() : -1;
@@ -75,7 +75,7 @@ final class Upload implements TranslatedBody.Taker {
         return own.length == 0 ? BodyReader.Framing.NONE : BodyReader.Framing.LENGTH;
     }
 
-    /** The head is sent: what there is of the body follows. */
+    /** Sends the available body after the head. */
     void start() {
         replay.sendAgain(stream);
         TranslatedBody translation = translated;
@@ -102,7 +102,7 @@ final class Upload implements TranslatedBody.Taker {
         forwarding.requestSent();
     }
 
-    /** The backend takes more. */
+    /** Called when the upstream becomes writable. */
     void goOn() {
         TranslatedBody translation = translated;
         if (translation == null) {
@@ -112,7 +112,7 @@ final class Upload implements TranslatedBody.Taker {
         }
     }
 
-    /** More has arrived from the client, maybe nothing but its end; {@code to}: null while there is no backend. */
+    /** Forwards client data, which may be empty to signal the end. {@code to} is null until connected. */
     void read(ByteBuf in, @Nullable UpstreamStream to) {
         if (to == null || sent || !to.isWritable()) {
             return;
@@ -172,7 +172,7 @@ final class Upload implements TranslatedBody.Taker {
         forwarding.rejectBody(problem);
     }
 
-    /** Whether the backend has all of it. */
+    /** Whether the whole body has been sent. */
     boolean isSent() {
         return sent;
     }
@@ -182,13 +182,13 @@ final class Upload implements TranslatedBody.Taker {
         return replay.isWhole();
     }
 
-    /** Whether it waits for nobody but workers. */
+    /** Whether it is waiting only for worker threads. */
     boolean waits() {
         TranslatedBody translation = translated;
         return translation != null && translation.waits();
     }
 
-    /** Lets everything go. */
+    /** Releases all buffers. */
     void clear() {
         replay.clear();
         TranslatedBody ended = translated;
@@ -198,7 +198,7 @@ final class Upload implements TranslatedBody.Taker {
         }
     }
 
-    /** What was sent of a request body, kept as long as it is small, so that it can be sent again. One exchange. */
+    /** Retains the sent part of a request body for retries, as long as it is small. One exchange. */
     private static final class Replay {
         private static final int MAX = 64 * 1024;
 
@@ -211,7 +211,7 @@ final class Upload implements TranslatedBody.Taker {
             return whole;
         }
 
-        /** Keeps a reference of its own to {@code part}, or gives up keeping. */
+        /** Retains {@code part}, or gives up if the limit is exceeded. */
         void keep(ByteBuf part) {
             if (!whole) {
                 return;
@@ -224,12 +224,12 @@ final class Upload implements TranslatedBody.Taker {
             }
         }
 
-        /** Keeps a reference of its own to {@code body}, which is all of it, and has been bounded by whoever collected it. */
+        /** Retains a complete body, whose size the collector has already limited. */
         void keepWhole(ByteBuf body) {
             parts.add(body.retainedDuplicate());
         }
 
-        /** From here on nothing is kept, and what was sent is gone. */
+        /** Releases the buffered parts and stops buffering. */
         void giveUp() {
             release();
             whole = false;

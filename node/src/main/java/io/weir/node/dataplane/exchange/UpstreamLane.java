@@ -5,7 +5,7 @@ import io.weir.node.decide.retry.Retries;
 import io.weir.node.decide.retry.RetryBudget;
 import io.weir.node.state.UpstreamPlan;
 
-/** One loop's exchanges with one upstream. The counts outlive revisions. Only on the loop. */
+/** Per-loop state of one upstream. The counts outlive revisions. Confined to its loop. */
 final class UpstreamLane {
     final RetryBudget budget = new RetryBudget();
     int active;

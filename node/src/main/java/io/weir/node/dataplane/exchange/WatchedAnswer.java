@@ -8,7 +8,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a watch what passes, without the framing of the wire it came by. One exchange; only on its loop. */
+/** Feeds a response to an observer, without transfer framing. One exchange; confined to its loop. */
 final class WatchedAnswer {
     private final AnswerWatch watch;
     private @Nullable BodyReader chunks;
@@ -19,7 +19,7 @@ final class WatchedAnswer {
         this.watch = watch;
     }
 
-    /** Whether something else is sent in its place. */
+    /** Returns whether another response is sent instead. */
     boolean head(ParsedResponse head, BodyReader.Framing framing, FilterContext exchange) {
         if (framing == BodyReader.Framing.CHUNKED) {
             chunks = new BodyReader();

@@ -1,6 +1,4 @@
-/**
- * One request and its answer as a state machine. Open {@code Exchange} first.
- */
+/** The state machine of a request and its response. Start with {@code Exchange}. */
 @NullMarked
 package io.weir.node.dataplane.exchange;
 

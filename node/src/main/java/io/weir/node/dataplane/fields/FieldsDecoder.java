@@ -5,14 +5,14 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 
-/** HPACK's decoder of one connection; fills a {@link FieldsReader} that connections of a loop share. */
+/** A connection's HPACK decoder. Fills the {@link FieldsReader} shared by all connections of its loop. */
 public final class FieldsDecoder extends DefaultHttp2HeadersDecoder {
     private final FieldsReader reader;
     private int undelivered;
 
     /**
-     * @param mostBytes of a list, each field counted with 32 more (RFC 9113 §6.5.2): what is larger is not kept, and makes a
-     *     stream error
+     * @param mostBytes the header list size limit, counting 32 extra bytes per header (RFC 9113 §6.5.2); a larger list
+     *     is discarded and causes a stream error
      */
     public FieldsDecoder(FieldsReader reader, long mostBytes) {
         super(false, mostBytes);
@@ -25,12 +25,12 @@ public final class FieldsDecoder extends DefaultHttp2HeadersDecoder {
         return super.decodeHeaders(stream, block);
     }
 
-    /** The stream of a list that has been read, but found no listener. */
+    /** The stream whose header list was decoded but not delivered to a listener. */
     public int undelivered() {
         return undelivered;
     }
 
-    /** The list has found its listener. */
+    /** Marks the header list as delivered. */
     public void delivered() {
         undelivered = 0;
     }
@@ -40,7 +40,7 @@ public final class FieldsDecoder extends DefaultHttp2HeadersDecoder {
         return reader.clear();
     }
 
-    /** What the peer is told is a hint to it; what is enforced stays as it is. */
+    /** The advertised limit is only a hint to the peer; the enforced one does not change. */
     @Override
     public void maxHeaderListSize(long max, long goAwayMax) {}
 }

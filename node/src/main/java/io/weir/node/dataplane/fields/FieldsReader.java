@@ -11,9 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of fields as it comes out of HPACK, made into lines of HTTP/1.1 on the way: nothing is kept twice. What makes a
- * message malformed (RFC 9113 §8.2 and §8.3) is found here, before a byte of it is a line. Given to Netty's decoder, which
- * only ever adds; reused from list to list; one thread.
+ * Converts HPACK-decoded headers directly to HTTP/1.1 lines, without an intermediate copy. Detects malformed messages
+ * (RFC 9113 §8.2 and §8.3) before writing the line. Netty's decoder only adds to it. Reused; single-threaded.
  */
 public final class FieldsReader extends DefaultHttp2Headers {
     private static final byte[] VERSION = Octets.ascii(" HTTP/1.1\r\n");
@@ -66,20 +65,20 @@ public final class FieldsReader extends DefaultHttp2Headers {
         return count;
     }
 
-    /** Netty asks for the answer's status, and for nothing else. */
+    /** The status is the only header that Netty reads. */
     @Override
-    @SuppressWarnings("NullAway") // as Netty has it
+    @SuppressWarnings("NullAway") // follows Netty's contract
     public CharSequence status() {
         return pseudo.status;
     }
 
     @Override
-    @SuppressWarnings("NullAway") // as Netty has it
+    @SuppressWarnings("NullAway") // follows Netty's contract
     public CharSequence get(CharSequence name) {
         return STATUS.contentEquals(name) ? pseudo.status : CONTENT_LENGTH.contentEquals(name) ? contentLength : null;
     }
 
-    /** The length is counted where the body is read: Netty is told of none. */
+    /** Hides the content length from Netty; the body reader checks it. */
     @Override
     public List<CharSequence> getAll(CharSequence name) {
         return List.of();
@@ -109,7 +108,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
         }
     }
 
-    /** RFC 9113 §8.2.1, and RFC 9110 §5.5: no controls at all. */
+    /** RFC 9113 §8.2.1 and RFC 9110 §5.5: no control characters. */
     private static boolean isValue(byte[] bytes, int from, int to) {
         if (from == to) {
             return true;
@@ -132,7 +131,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
 
     private void usual(AsciiString name, AsciiString value) {
         if (pseudo.protocol != null && KEY_NAME.contentEqualsIgnoreCase(name)) {
-            return; // says nothing here (RFC 8441 §5.1)
+            return; // meaningless in HTTP/2 (RFC 8441 §5.1)
         }
         switch (Special.of(name)) {
             case NONE -> line(name, value);
@@ -172,7 +171,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
         return to.add(text.array(), from, from + text.length());
     }
 
-    /** Crumbs are one field again (RFC 9113 §8.2.3). */
+    /** Joins cookie crumbs into one header (RFC 9113 §8.2.3). */
     private void cookie(AsciiString crumb) {
         if (cookies.length() > 0) {
             cookies.add(';').add(' ');
@@ -182,23 +181,23 @@ public final class FieldsReader extends DefaultHttp2Headers {
         add(cookies, crumb);
     }
 
-    /** Whether it says that a body follows which is not empty. */
+    /** Whether a non-empty body is declared. */
     public boolean announcesBody() {
         AsciiString length = contentLength;
         return length != null && !(length.length() == 1 && length.byteAt(0) == '0');
     }
 
-    /** How urgent the answer is to the client: 0 is most urgent, 7 least (RFC 9218 §4.1). */
+    /** The response urgency, from 0 (highest) to 7 (RFC 9218 §4.1). */
     public int urgency() {
         return urgency;
     }
 
-    /** Whether the answer takes turns with others that are as urgent: one that says nothing about priority does. */
+    /** Whether the response is interleaved with others of equal urgency. True if no priority was given. */
     public boolean takesTurns() {
         return takesTurns;
     }
 
-    /** What is wrong; null as long as nothing is. */
+    /** Why the message is malformed, or null. */
     public @Nullable String fault() {
         return fault;
     }
@@ -230,7 +229,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
         return pseudo.protocol != null && WEBSOCKET.contentEqualsIgnoreCase(pseudo.protocol);
     }
 
-    /** Writes a CONNECT to a WebSocket as the GET that HTTP/1.1 has for it; false when it is malformed. */
+    /** Writes a WebSocket CONNECT as the equivalent HTTP/1.1 GET; false if it is malformed. */
     public boolean webSocket(HeadBytes out, byte[] key) {
         fault = fault == null ? pseudo.faultOfRequest(host) : fault;
         if (fault != null) {
@@ -246,7 +245,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
         return true;
     }
 
-    /** Writes the head of an answer; false when it is malformed, see {@link #fault}. */
+    /** Writes a response head; false if it is malformed, see {@link #fault}. */
     public boolean answer(HeadBytes out) {
         fault = fault == null ? pseudo.faultOfAnswer() : fault;
         if (fault != null) {
@@ -268,7 +267,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
         out.line();
     }
 
-    /** Lines, each with CR LF; null when they are malformed, see {@link #fault}, or more than trailers may be. */
+    /** The CRLF-terminated trailer lines; null if malformed (see {@link #fault}) or not allowed as trailers. */
     public byte @Nullable [] trailers() {
         if (fault != null || pseudo.any()) {
             fault = fault == null ? "the trailers contain a pseudo-header" : fault;

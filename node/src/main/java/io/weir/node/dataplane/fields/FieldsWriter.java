@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the lines of a head into fields of HTTP/2: names in lower case, nothing that is about a connection. The lines are
- * those of this gateway: well-formed. One for a loop: it remembers names and values, which mostly are the same ones.
+ * Converts head lines to HTTP/2 headers: lower-case names, no connection-specific headers. The lines come from the
+ * gateway and are well-formed. One per loop; caches frequent names and values.
  */
 public final class FieldsWriter {
     private static final AsciiString CONNECT = AsciiString.cached("CONNECT");
@@ -30,7 +30,7 @@ public final class FieldsWriter {
     private int count;
     private AsciiString host = AsciiString.EMPTY_STRING;
 
-    /** The head of an answer. */
+    /** Converts a response head. */
     public Http2Headers answer(HeadBytes lines) {
         byte[] bytes = lines.bytes();
         AsciiString status = values.of(bytes, STATUS_START, STATUS_START + 3);
@@ -38,7 +38,7 @@ public final class FieldsWriter {
         return ReadOnlyHttp2Headers.serverHeaders(false, status, taken());
     }
 
-    /** The 101 of a WebSocket, which is 200 here, and needs no proof of the key (RFC 8441 §5). */
+    /** Converts a WebSocket 101 to a 200 without {@code Sec-WebSocket-Accept} (RFC 8441 §5). */
     public Http2Headers openTunnel(HeadBytes lines) {
         byte[] bytes = lines.bytes();
         read(bytes, lineEnd(bytes, 0) + 2, lines.length());
@@ -58,7 +58,7 @@ public final class FieldsWriter {
         count = kept;
     }
 
-    /** The GET of a WebSocket, which is a CONNECT here. */
+    /** Converts a WebSocket GET to an extended CONNECT. */
     public Http2Headers webSocket(HeadBytes lines, boolean secure) {
         byte[] bytes = lines.bytes();
         int methodEnd = indexOf(bytes, 0, ' ');
@@ -67,7 +67,7 @@ public final class FieldsWriter {
         read(bytes, lineEnd(bytes, pathEnd) + 2, lines.length());
         drop(KEY);
         AsciiString[] all = new AsciiString[count + 2];
-        all[0] = PROTOCOL; // stands behind the other pseudo-fields, before all else
+        all[0] = PROTOCOL; // after the other pseudo-headers, before regular ones
         all[1] = WEBSOCKET;
         System.arraycopy(fields, 0, all, 2, count);
         return ReadOnlyHttp2Headers.clientHeaders(
@@ -79,7 +79,7 @@ public final class FieldsWriter {
                 all);
     }
 
-    /** The head of a request. */
+    /** Converts a request head. */
     public Http2Headers request(HeadBytes lines, boolean secure) {
         byte[] bytes = lines.bytes();
         int methodEnd = indexOf(bytes, 0, ' ');
@@ -94,7 +94,7 @@ public final class FieldsWriter {
                 : ReadOnlyHttp2Headers.clientHeaders(false, method, path, scheme, host, taken());
     }
 
-    /** Of HTTP/1.0, where nobody has to say it: then it is left out (RFC 9113 §8.3.1), and not empty. */
+    /** HTTP/1.0 requests may lack a host. The authority is then omitted, not empty (RFC 9113 §8.3.1). */
     private Http2Headers withoutAuthority(AsciiString method, AsciiString path, AsciiString scheme) {
         AsciiString[] all = new AsciiString[count + 6];
         all[0] = METHOD;
@@ -107,7 +107,7 @@ public final class FieldsWriter {
         return ReadOnlyHttp2Headers.trailers(false, all);
     }
 
-    /** Lines of trailers, each with CR LF. */
+    /** Converts CRLF-terminated trailer lines. */
     public Http2Headers trailers(byte[] lines) {
         read(lines, 0, lines.length);
         return ReadOnlyHttp2Headers.trailers(false, taken());
@@ -174,10 +174,7 @@ public final class FieldsWriter {
         return Arrays.copyOf(fields, count);
     }
 
-    /**
-     * Short texts that are met again and again, so that they are not made anew each time: a table in which a new one takes the
-     * place of the one that was where it belongs. Bounded; one thread.
-     */
+    /** A direct-mapped cache of short strings that avoids repeated allocation. Bounded; single-threaded. */
     private static final class Remembered {
         private final @Nullable AsciiString[] texts;
         private final int longest;
@@ -185,8 +182,8 @@ public final class FieldsWriter {
 
         /**
          * @param size a power of two
-         * @param longest longer ones are not remembered
-         * @param lower whether they are made lower case
+         * @param longest longer strings are not cached
+         * @param lower whether to convert to lower case
          */
         Remembered(int size, int longest, boolean lower) {
             this.texts = new AsciiString[size];
@@ -201,7 +198,7 @@ public final class FieldsWriter {
             }
             int hash = length;
             for (int i = start; i < end; i++) {
-                hash = hash * 31 + (bytes[i] & 0xdf); // the same in both cases
+                hash = hash * 31 + (bytes[i] & 0xdf); // case-insensitive
             }
             int slot = (hash ^ hash >>> 11) & texts.length - 1;
             AsciiString known = texts[slot];
@@ -213,7 +210,7 @@ public final class FieldsWriter {
         }
 
         private boolean isSame(AsciiString known, byte[] bytes, int start, int end) {
-            byte[] text = known.array(); // its own, from 0 on
+            byte[] text = known.array(); // an unshared array with offset 0
             if (lower) {
                 return Octets.same(bytes, start, end, text);
             }

@@ -4,7 +4,7 @@ import io.netty.util.AsciiString;
 import io.weir.protocol.http.Octets;
 import org.jspecify.annotations.Nullable;
 
-/** The pseudo-fields of one list and their rules (RFC 9113 §8.3, RFC 8441 §4). Reused. */
+/** Holds and validates the pseudo-headers of one list (RFC 9113 §8.3, RFC 8441 §4). Reused. */
 final class Pseudo {
     private static final AsciiString CONNECT = AsciiString.cached("CONNECT");
     private static final AsciiString OPTIONS = AsciiString.cached("OPTIONS");
@@ -53,7 +53,7 @@ final class Pseudo {
         return method != null || scheme != null || authority != null || path != null || protocol != null;
     }
 
-    /** What is wrong, or null. */
+    /** Stores a pseudo-header. Returns the error, or null. */
     @Nullable
     String take(AsciiString name, AsciiString value) {
         AsciiString before;
@@ -89,7 +89,7 @@ final class Pseudo {
         return before == null ? null : "a pseudo-header appears twice";
     }
 
-    /** @param host the value of the {@code Host} field, or null */
+    /** @param host the {@code Host} header, or null */
     @Nullable
     String faultOfRequest(@Nullable AsciiString host) {
         if (method == null || !isToken(method)) {
@@ -129,7 +129,7 @@ final class Pseudo {
         return path.byteAt(0) == '/' || whole ? null : "the path does not begin with a slash";
     }
 
-    /** Three digits of an answer that HTTP/2 knows: there is no 101 (RFC 9113 §8.6). */
+    /** The status must be three digits and not 101 (RFC 9113 §8.6). */
     @Nullable
     String faultOfAnswer() {
         if (ofRequests()) {
@@ -156,7 +156,7 @@ final class Pseudo {
         return !text.isEmpty();
     }
 
-    /** Without white space: it stands between others in a line. */
+    /** Whitespace is forbidden because it delimits the parts of the request line. */
     private static boolean isVisible(AsciiString text) {
         for (int i = 0; i < text.length(); i++) {
             byte b = text.byteAt(i);

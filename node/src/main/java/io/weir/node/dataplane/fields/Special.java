@@ -3,7 +3,7 @@ package io.weir.node.dataplane.fields;
 import io.netty.util.AsciiString;
 import io.weir.protocol.http.Octets;
 
-/** Fields that HTTP/2 treats in a way of its own. */
+/** Headers with special handling in HTTP/2. */
 enum Special {
     NONE,
     HOST,
@@ -11,9 +11,9 @@ enum Special {
     PRIORITY,
     CONTENT_LENGTH,
     TE,
-    /** RFC 9113 §8.2.2. */
+    /** Connection-specific headers (RFC 9113 §8.2.2). */
     OF_CONNECTIONS,
-    /** No name, or not in lower case. */
+    /** An invalid name, or one that is not lower case. */
     MALFORMED;
 
     static final AsciiString TRAILERS = AsciiString.cached("trailers");
@@ -29,7 +29,7 @@ enum Special {
     private static final byte[] PROXY_CONNECTION = Octets.ascii("proxy-connection");
     private static final byte[] TRANSFER_ENCODING = Octets.ascii("transfer-encoding");
 
-    /** Of a name that has to be in lower case. */
+    /** Classifies a name that must be lower case. */
     static Special of(AsciiString name) {
         byte[] bytes = name.array();
         int from = name.arrayOffset();
@@ -42,7 +42,7 @@ enum Special {
         return from == to ? MALFORMED : of(bytes, from, to);
     }
 
-    /** Of a name in any case. */
+    /** Classifies a name, ignoring case. */
     static Special of(byte[] bytes, int from, int to) {
         return switch (to - from) {
             case 2 -> of(bytes, from, to, TE_NAME, TE);

@@ -5,19 +5,18 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Settings;
 
 /**
- * What a {@code Priority} field or a PRIORITY_UPDATE frame says (RFC 9218 §4, a dictionary of RFC 8941): the member
- * {@code u}, 0 to 7, and the member {@code i}. What is no such member is passed over, as the RFC wants it.
+ * Parses a {@code Priority} header or PRIORITY_UPDATE frame (RFC 9218 §4, an RFC 8941 dictionary): members {@code u} (0
+ * to 7) and {@code i}. Others are ignored, as the RFC requires.
  */
 public final class Urgency {
-    /** When nothing is said. */
     public static final int USUAL = 3;
 
-    /** The setting by which an endpoint says that it does not go by the priorities of RFC 7540. */
+    /** The setting that disables RFC 7540 priorities. */
     public static final char NO_RFC7540_PRIORITIES = 9;
 
     private Urgency() {}
 
-    /** RFC 9218 §2.1: that is 0 or 1. */
+    /** RFC 9218 §2.1: the value must be 0 or 1. */
     public static void checkSetting(Http2Settings settings) throws Http2Exception {
         Long said = settings.get(NO_RFC7540_PRIORITIES);
         if (said != null && said > 1) {
@@ -25,7 +24,7 @@ public final class Urgency {
         }
     }
 
-    /** @param otherwise when it says nothing about it */
+    /** @param otherwise the default if the member is absent */
     public static int of(CharSequence dictionary, int otherwise) {
         int urgency = otherwise;
         int start = 0;
@@ -39,9 +38,9 @@ public final class Urgency {
     }
 
     /**
-     * Whether the answer is of use in parts, and takes turns with others.
+     * Whether the response can be processed incrementally and so interleaved.
      *
-     * @param otherwise when it says nothing about it
+     * @param otherwise the default if the member is absent
      */
     public static boolean incremental(CharSequence dictionary, boolean otherwise) {
         boolean incremental = otherwise;

@@ -1,6 +1,6 @@
 /**
- * Heads on their way between HTTP/2 and the lines of HTTP/1.1 in which the exchange sees all of them. Open
- * {@link FieldsReader} first, then {@link FieldsWriter}.
+ * Converts between HTTP/2 headers and the HTTP/1.1 lines that exchanges use. Start with {@link FieldsReader}, then
+ * {@link FieldsWriter}.
  */
 @NullMarked
 package io.weir.node.dataplane.fields;

@@ -12,9 +12,9 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
-/** An answer on its way to the client, framed as the client can read it. One exchange at a time. */
+/** Writes a response in the framing that the HTTP/1 client requires. One exchange at a time. */
 final class AnswerStream {
-    /** Up to so many bytes a copy is cheaper than a write of their own. */
+    /** Up to this size, copying is cheaper than a separate write. */
     private static final int COPIED = 16 * 1024;
 
     private static final byte[] CONTINUE = Octets.ascii("HTTP/1.1 100 Continue\r\n\r\n");
@@ -23,12 +23,12 @@ final class AnswerStream {
     private @Nullable BodyReader chunks;
     private Form form = Form.AS_IS;
 
-    /** What has to be done with the body. */
+    /** The framing conversion. */
     private enum Form {
         AS_IS,
-        /** The backend ends it by closing, or tells its end beside it: put into chunks. */
+        /** The upstream body is close-delimited or in HTTP/2 frames. */
         CHUNK,
-        /** The client knows no chunks: taken out of them. */
+        /** The client does not support chunked encoding. */
         UNCHUNK
     }
 
@@ -46,18 +46,18 @@ final class AnswerStream {
         write(out.toBuffer(client.allocator(), 0));
     }
 
-    /** The gateway's own answer, which is complete with it: {@code content[0, length)}. */
+    /** Writes a complete local response with body {@code content[0, length)}. */
     void own(HeadBytes head, byte[] content, int length) {
         write(head.toBuffer(client.allocator(), length).writeBytes(content, 0, length));
     }
 
-    /** Takes the buffer over. */
+    /** Takes ownership of the buffer. */
     private void write(ByteBuf part) {
         Channel to = client.channel();
         to.writeAndFlush(part, to.voidPromise());
     }
 
-    /** A backend's head, and what came with it of the body: {@code in[start, start + length)}. */
+    /** Writes an upstream head and the first body bytes, {@code in[start, start + length)}. */
     void begin(
             Exchange exchange, ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
         boolean http10 = exchange.isHttp10();
@@ -93,7 +93,7 @@ final class AnswerStream {
         };
     }
 
-    /** More of the body. */
+    /** Writes more of the body. */
     void part(ByteBuf in, int start, int length, boolean ended) {
         if (form == Form.AS_IS && length > COPIED) {
             write(in.retainedSlice(start, length));
@@ -124,7 +124,7 @@ final class AnswerStream {
         }
     }
 
-    /** The end, with trailers where the client can be told them. */
+    /** Ends the body, with trailers if the framing allows. */
     void trailers(byte[] lines) {
         if (form == Form.CHUNK) {
             ByteBuf bytes = client.allocator().buffer(Chunks.ROOM + lines.length);

@@ -41,9 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection: one exchange after the other, so that answers keep the order of requests whatever is pipelined.
- * {@link Introduction} finds out whether it is one of HTTP/1.1, {@link RequestsIn} feeds the exchanges, {@link AnswerStream}
- * writes what they answer. Only on its loop.
+ * An HTTP/1 client connection. Exchanges run one at a time, so pipelined responses stay in order. {@link Introduction}
+ * detects the protocol, {@link RequestsIn} feeds exchanges and {@link AnswerStream} writes responses. Confined to its
+ * loop.
  */
 public final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientStream, OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
@@ -70,7 +70,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     private boolean closing;
     private boolean tunnel;
 
-    /** @param tls null: in plain text */
+    /** @param tls null for plaintext */
     public ClientConnection(LoopTraffic traffic, ListenerGate gate, @Nullable TlsConnection tls) {
         this.traffic = traffic;
         this.loop = traffic.loop();
@@ -91,7 +91,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
                 + (tls == null ? gate.terms().idleNanos() : gate.terms().headNanos()));
         if (!counted) {
             loop.recorder().connectionRefused(gate.name(), ConnectionRefusal.CONNECTIONS);
-            gate.leave(); // on its way out, it takes nobody's place
+            gate.leave(); // a rejected connection must not occupy a slot
             introduction.refuse();
         }
     }
@@ -127,7 +127,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         }
     }
 
-    /** Gives the connection away. */
+    /** Hands the connection over to HTTP/2. */
     Http2ClientConnection speakHttp2() {
         loop.timer().remove(clock);
         closing = true;
@@ -136,18 +136,18 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         return next;
     }
 
-    /** The same with what has come so far. */
+    /** Hands over to HTTP/2 with the bytes received so far. */
     void speakHttp2(ByteBuf begun) {
         requests.giveAway();
         speakHttp2();
-        context().fireChannelRead(begun); // to who has taken this one's place
+        context().fireChannelRead(begun); // to the replacement handler
     }
 
     boolean isClosing() {
         return closing;
     }
 
-    /** The one that requests are read for; begins it where there is none. */
+    /** The current exchange, started if there is none. */
     Exchange currentExchange() {
         Exchange current = exchange;
         if (current == null) {
@@ -158,7 +158,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         return current;
     }
 
-    @SuppressWarnings("ReferenceEquality") // whether it is still the very same
+    @SuppressWarnings("ReferenceEquality") // identity is intended
     boolean isCurrent(Exchange one) {
         return exchange == one;
     }
@@ -218,12 +218,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         }
     }
 
-    /** Closes at once; the client sees an answer cut off. */
+    /** Closes at once; the client sees a truncated response. */
     @Override
     public void abort() {
         if (tls == null) {
             if (tunnel) {
-                channel().config().setOption(ChannelOption.SO_LINGER, 0); // a reset goes on as a reset
+                channel().config().setOption(ChannelOption.SO_LINGER, 0); // propagate the reset
             }
             channel().close();
         } else {
@@ -241,7 +241,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
             tls.end(TlsHandshake.TIMEOUT);
             closing = true;
             setDeadline(System.nanoTime() + LingeringClose.NANOS);
-            channel().close(); // says goodbye first
+            channel().close(); // an orderly close
         }
     }
 
@@ -338,7 +338,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         }
     }
 
-    /** From here on one side may end before the other. */
+    /** Enables half-close. */
     private void beginTunnel() {
         tunnel = true;
         if (tls == null && channel().config() instanceof DuplexChannelConfig duplex) {
@@ -355,7 +355,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         }
     }
 
-    /** No more comes of a tunnel from the client; what has come goes on first. */
+    /** The client has closed its side of the tunnel. Buffered data is forwarded first. */
     private void tunnelInputEnded() {
         Exchange current = exchange;
         if (closing) {
@@ -398,7 +398,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        // What takes in other nodes has a TLS of its own, of which the connection knows nothing.
+        // The peer listener adds its own TLS handler, so tls is null there.
         boolean handshake =
                 cause.getCause() instanceof SSLException || tls != null && cause instanceof DecoderException;
         if (!handshake && !(cause instanceof java.io.IOException)) {

@@ -7,17 +7,14 @@ import io.weir.node.dataplane.http2.Preface;
 import io.weir.node.dataplane.tls.TlsConnection;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a connection begins, as far as that decides which HTTP is spoken on it: over TLS the handshake tells, in plain text the
- * first bytes (RFC 9113 §3). One connection.
- */
+/** Detects a connection's HTTP version: by ALPN over TLS, by the first bytes in plaintext (RFC 9113 §3). */
 final class Introduction {
     private final ClientConnection connection;
     private final @Nullable TlsConnection tls;
     private boolean undecided;
     private boolean begun;
 
-    /** @param tls null: in plain text */
+    /** @param tls null for plaintext */
     Introduction(ClientConnection connection, @Nullable TlsConnection tls) {
         this.connection = connection;
         this.tls = tls;
@@ -31,10 +28,10 @@ final class Introduction {
         return connection.terms().protocols().contains(protocol);
     }
 
-    /** There are too many connections with this one. */
+    /** Rejects a connection that exceeds the limit. */
     void refuse() {
         if (tls != null) {
-            connection.abort(); // a handshake costs more than the answer is worth
+            connection.abort(); // an error response is not worth a handshake
         } else if (speaks("http/1.1")) {
             connection.currentExchange().refuse(Exchange.TOO_MANY_CONNECTIONS);
         } else {
@@ -42,7 +39,7 @@ final class Introduction {
         }
     }
 
-    /** Whether HTTP/1.1 is spoken, as far as {@code in} tells: all that has come. */
+    /** Whether the bytes received so far, {@code in}, indicate HTTP/1.1. */
     boolean isHttp1(ByteBuf in) {
         return !undecided || decide(in);
     }
@@ -50,7 +47,7 @@ final class Introduction {
     private boolean decide(ByteBuf in) {
         Preface preface = Preface.of(in);
         if (preface == Preface.UNDECIDED) {
-            if (!begun) { // it counts from the first byte
+            if (!begun) { // the timeout starts at the first byte
                 begun = true;
                 connection.setDeadline(System.nanoTime() + connection.terms().headNanos());
             }

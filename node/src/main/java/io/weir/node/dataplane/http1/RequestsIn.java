@@ -5,10 +5,7 @@ import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.loop.Arrived;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a client has sent and no exchange has taken yet. Gives it to one exchange after the other; when too much of it waits,
- * the client is not read. One connection.
- */
+/** Buffers a connection's unconsumed input and feeds it to successive exchanges. Stops reading when too much is buffered. */
 final class RequestsIn {
     private static final int MAX_WAITING = 64 * 1024;
 
@@ -21,7 +18,7 @@ final class RequestsIn {
         this.connection = connection;
     }
 
-    /** Takes the buffer over; answers all that waits. */
+    /** Takes ownership of the buffer and returns all pending input. */
     ByteBuf add(ByteBuf in) {
         ByteBuf before = pending;
         ByteBuf all = before == null ? in : Arrived.join(before, in);
@@ -37,7 +34,7 @@ final class RequestsIn {
         return pending == null ? 0 : pending.readableBytes();
     }
 
-    /** It is somebody else's from now on. */
+    /** Gives up ownership of the pending buffer. */
     void giveAway() {
         pending = null;
     }
@@ -67,7 +64,7 @@ final class RequestsIn {
     }
 
     /** Whether there may be more to do. */
-    @SuppressWarnings("ReferenceEquality") // whether it is still the very same
+    @SuppressWarnings("ReferenceEquality") // identity is intended
     private boolean feedOnce() {
         ByteBuf in = pending;
         if (in == null || connection.isClosing()) {
@@ -76,7 +73,7 @@ final class RequestsIn {
         Exchange current = connection.currentExchange();
         int before = in.readableBytes();
         current.onBytes(in);
-        // The exchange may have ended, or been joined by another: only bytes that were used count.
+        // The exchange may have ended or been replaced, so only consumed bytes count.
         if (pending == in && !in.isReadable()) {
             drop();
             return false;

@@ -1,4 +1,4 @@
-/** HTTP/1.1 with clients (RFC 9112): one exchange after the other on a connection. Open {@code ClientConnection} first. */
+/** HTTP/1.1 client connections (RFC 9112), with one exchange at a time. Start with {@code ClientConnection}. */
 @NullMarked
 package io.weir.node.dataplane.http1;
 

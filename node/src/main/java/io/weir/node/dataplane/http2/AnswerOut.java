@@ -16,10 +16,7 @@ import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An answer on its way to the client, as frames can have it: lines of heads become fields, and what comes in chunks is taken
- * out of them. One stream.
- */
+/** Writes a response on one HTTP/2 stream, converting head lines to headers and removing chunked encoding. */
 final class AnswerOut {
     private static final Http2Headers CONTINUE = ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.cached("100"));
 
@@ -33,12 +30,12 @@ final class AnswerOut {
         this.out = out;
     }
 
-    /** Whatever the exchange still says is said to nobody. */
+    /** Discards further output. */
     void mute() {
         mute = true;
     }
 
-    /** What could not be sent is the stream's end, or the connection's; but the exchange is not done speaking. */
+    /** A send failure ends the stream or connection, but later, because the exchange is still writing. */
     private void fail(Http2Exception why) {
         mute = true;
         connection.traffic().loop().events().execute(() -> connection.failed(why));
@@ -70,12 +67,12 @@ final class AnswerOut {
         }
     }
 
-    /** The gateway's own answer, which is complete with it. */
+    /** Writes a complete local response. */
     void own(HeadBytes lines, ByteBuf content, int length) {
         send(fields().answer(lines), content, 0, length, true);
     }
 
-    /** Its head, and the first of its body: {@code in[start, start + length)}. */
+    /** Writes the head and the first body bytes, {@code in[start, start + length)}. */
     void head(HeadBytes lines, ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
         Http2Headers converted = head.status() == 101 ? fields().openTunnel(lines) : fields().answer(lines);
         if (framing == Framing.CHUNKED) {
@@ -93,7 +90,7 @@ final class AnswerOut {
         return reader;
     }
 
-    /** More of the body, maybe nothing but its end. */
+    /** Writes more of the body; may be empty to signal its end. */
     void part(ByteBuf in, int start, int length, boolean ended) {
         BodyReader reader = chunks;
         if (reader == null) {
@@ -103,7 +100,7 @@ final class AnswerOut {
         }
     }
 
-    /** @param head null: it was sent before */
+    /** @param head null if already sent */
     private void unchunk(
             @Nullable Http2Headers head, BodyReader reader, ByteBuf in, int start, int length, boolean ended) {
         ByteBuf plain = connection.allocator().buffer(length);
@@ -142,7 +139,7 @@ final class AnswerOut {
         }
     }
 
-    /** The end, with lines of trailers. */
+    /** Ends the body with trailer lines. */
     void trailers(byte[] lines) {
         if (lines.length == 0) {
             end();

@@ -6,20 +6,20 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.decide.protect.Pace;
 
 /**
- * What a client may do that brings nothing and costs the gateway something (RFC 9113 §10.5): a rate with a burst for each
- * kind, so far above what honest clients do that they never meet it. One connection.
+ * Per-connection limits on unproductive client activity (RFC 9113 §10.5). Each kind has a rate and burst far above what
+ * legitimate clients reach.
  */
 final class Calm {
     /** PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA and the like. */
     private static final Pace NOISE = Pace.of(1_000, 10_000);
 
-    /** Streams that came to nothing by the client's doing: reset before they were answered, malformed, too many. */
+    /** Streams wasted by the client: reset before the response, malformed, or over the limit. */
     private static final Pace RESETS = Pace.of(33, 200);
 
-    /** Frames with data are answered with noise: window updates, measurements of the way. */
+    /** Overhead frames allowed per data frame, for window updates and round-trip probes. */
     private static final int CREDIT = 4;
 
-    /** So many streams with an answer make up for one without. */
+    /** Completed streams that offset one wasted stream. */
     private static final int ANSWERED = 4;
 
     private long noise;
@@ -30,7 +30,7 @@ final class Calm {
         resets = now;
     }
 
-    /** @param cost in the smallest frames that are read and forgotten */
+    /** @param cost in units of one minimal, ignored frame */
     void noise(int cost) throws Http2Exception {
         long now = System.nanoTime();
         for (int i = 0; i < cost; i++) {
@@ -41,22 +41,22 @@ final class Calm {
         }
     }
 
-    /** A frame with data was sent or came. */
+    /** Credits a data frame sent or received. */
     void data() {
         noise -= CREDIT * NOISE.intervalNanos();
     }
 
-    /** So many KiB were sent: some clients answer each four with an update of both windows. */
+    /** Credits sent KiB, because some clients update both windows every 4 KiB. */
     void sent(long kibibytes) {
         noise -= kibibytes * NOISE.intervalNanos();
     }
 
-    /** A stream has got its whole answer: among many callers behind one proxy some change their minds. */
+    /** Credits a completed stream, because some of the many callers behind a proxy will cancel. */
     void answered() {
         resets -= RESETS.intervalNanos() / ANSWERED;
     }
 
-    /** False: that was one too many. */
+    /** Counts a wasted stream; returns false if the limit is exceeded. */
     boolean reset() {
         long now = System.nanoTime();
         boolean calm = RESETS.admits(resets, now);

@@ -6,8 +6,8 @@ import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 
 /**
- * Looks at all frames of a client as they arrive, those too that are passed over afterwards because their streams are gone
- * or unknown: what they cost, and whether a head has begun and not ended (RFC 9113 §10.5). Reads nothing away. One connection.
+ * Inspects all incoming frames of a connection without consuming them, including those later ignored for closed or
+ * unknown streams. Tracks their cost and unfinished header blocks (RFC 9113 §10.5).
  */
 final class FrameWatch {
     private static final int PREFACE = 24;
@@ -16,19 +16,19 @@ final class FrameWatch {
     private static final int PING_COST = 2;
 
     private final Calm calm;
-    /** Bytes that are not looked at: of the preface, or the rest of a frame. */
+    /** Bytes to skip: the preface or the rest of a frame. */
     private int passing = PREFACE;
 
     private final byte[] header = new byte[HEADER];
     private int known;
-    /** A head was begun by a frame that has not ended it. */
+    /** A header block is waiting for CONTINUATION. */
     private boolean goesOn;
 
     FrameWatch(Calm calm) {
         this.calm = calm;
     }
 
-    /** Whether a head, or trailers, have begun and not ended. */
+    /** Whether a header or trailer block is incomplete. */
     boolean inHead() {
         return goesOn || known > 3 && isHead(header[3]);
     }
@@ -57,7 +57,7 @@ final class FrameWatch {
         }
     }
 
-    /** The header of a frame is there. */
+    /** Called when a frame header is complete. */
     private void begun() throws Http2Exception {
         passing = (header[0] & 0xff) << 16 | (header[1] & 0xff) << 8 | header[2] & 0xff;
         byte type = header[3];
@@ -72,7 +72,7 @@ final class FrameWatch {
 
     private static int cost(byte type) {
         return switch (type) {
-            case Http2FrameTypes.HEADERS, Http2FrameTypes.CONTINUATION -> 0; // bounded by themselves
+            case Http2FrameTypes.HEADERS, Http2FrameTypes.CONTINUATION -> 0; // limited separately
             case Http2FrameTypes.SETTINGS, Http2FrameTypes.GO_AWAY -> SETTINGS_COST;
             case Http2FrameTypes.PING -> PING_COST;
             default -> 1;

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** What a client's frames mean to its streams; Netty has seen to it that they may come when they do. One connection. */
+/** Dispatches a connection's incoming frames to its streams. Netty has already checked the stream states. */
 final class FramesIn extends Http2EventAdapter {
     private static final byte PRIORITY_UPDATE = 0x10;
     private static final int EMPTY_COST = 10;
@@ -61,7 +61,7 @@ final class FramesIn extends Http2EventAdapter {
     }
 
     private void request(Http2Stream stream, FieldsReader fields, boolean end) throws Http2Exception {
-        // The scratch of answers is free: none is being written while a request comes in.
+        // The response scratch buffer is free, since none is written while a request is decoded.
         HeadBytes lines = connection.traffic().loop().headBytes();
         boolean webSocket = fields.asksForWebSocket() && !end;
         boolean good = webSocket ? fields.webSocket(lines, key()) : fields.request(lines);
@@ -78,7 +78,7 @@ final class FramesIn extends Http2EventAdapter {
         served.begin(lines.toBuffer(connection.allocator(), 0), end);
     }
 
-    /** Of a handshake with the backend, of which the client knows nothing: it only has to be another one each time. */
+    /** A key for the upstream WebSocket handshake. The client never sees it; it only needs to be unique. */
     private byte[] key() {
         Loop loop = connection.traffic().loop();
         return Base64.getEncoder()
@@ -122,7 +122,7 @@ final class FramesIn extends Http2EventAdapter {
         }
     }
 
-    /** RFC 9218 §7.1. Of a stream that is over it is forgotten. */
+    /** RFC 9218 §7.1. Ignored for closed streams. */
     private void prioritise(int id, ByteBuf payload) throws Http2Exception {
         if (payload.readableBytes() < Integer.BYTES) {
             throw Http2Exception.connectionError(Http2Error.FRAME_SIZE_ERROR, "PRIORITY_UPDATE without a stream");
@@ -156,7 +156,7 @@ final class FramesIn extends Http2EventAdapter {
         connection.lifetime().onPingAck(data);
     }
 
-    /** Priorities of streams that were not open yet when they were said (RFC 9218 §7.1). One connection. */
+    /** Priorities received for streams that are not open yet (RFC 9218 §7.1). One per connection. */
     private static final class EarlyPriorities {
         private static final int MAX = 16;
 
@@ -166,10 +166,10 @@ final class FramesIn extends Http2EventAdapter {
         private int count;
 
         /**
-         * Remembers one, in place of what was said of the stream before. Beyond the first few they are forgotten: they are hints.
+         * Stores or replaces a stream's priority. Only a few are kept, since they are hints.
          *
-         * @param open how many streams are
-         * @param most how many there may be, with those that are prioritised and not open
+         * @param open the number of open streams
+         * @param most the limit on open plus prioritised idle streams
          */
         void add(int id, CharSequence value, int open, int most) throws Http2Exception {
             int at = find(id);
@@ -188,7 +188,7 @@ final class FramesIn extends Http2EventAdapter {
             turns[to] = Urgency.incremental(value, false);
         }
 
-        /** A stream has opened: it has the priority that was said, and those below it will never open. */
+        /** Applies a new stream's stored priority and drops lower ids, which can never open. */
         void opened(int id, OutStream stream) {
             int kept = 0;
             for (int i = 0; i < count; i++) {

@@ -6,9 +6,9 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
 
-/** Spells HEADERS and DATA frames into buffers (RFC 9113 §6.1, §6.2): those of one answer can share one. One connection. */
+/** Encodes HEADERS and DATA frames (RFC 9113 §6.1, §6.2) so that a response's frames can share a buffer. One per connection. */
 final class FramesOut {
-    /** What stands before each frame's payload. */
+    /** The frame header size. */
     static final int HEADER = 9;
 
     private static final int END_STREAM = 1;
@@ -45,7 +45,7 @@ final class FramesOut {
         block.release();
     }
 
-    /** What stands before a DATA frame's {@code length} bytes. */
+    /** Writes the header of a DATA frame with {@code length} payload bytes. */
     static void data(ByteBuf out, int stream, int length, boolean end) {
         data(out, length, Http2FrameTypes.DATA, end ? END_STREAM : 0, stream);
     }

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.dataplane.loop.Timed;
 
-/** However it comes, a client's head has {@code timeouts.head} from its first byte to its last. One connection. */
+/** Enforces {@code timeouts.head} from the first to the last byte of a header block. One per connection. */
 final class HeadClock extends Timed {
     private final Http2ClientConnection connection;
     private final FrameWatch watch;
@@ -15,12 +15,12 @@ final class HeadClock extends Timed {
         this.watch = watch;
     }
 
-    /** What has arrived, before it is read. */
+    /** Inspects input before it is decoded. */
     void look(ByteBuf in) throws Http2Exception {
         watch.look(in);
     }
 
-    /** It has been read. */
+    /** Starts or stops the timer after decoding. */
     void follow() {
         if (running != watch.inHead()) {
             running = !running;
@@ -48,7 +48,7 @@ final class HeadClock extends Timed {
     protected void onDeadline(long nowNanos) {
         if (connection.reads()) {
             connection.headIsLate();
-        } else { // it is this side that does not read
+        } else { // the gateway itself has paused reading
             start();
         }
     }

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection that speaks HTTP/2 (RFC 9113): what comes in and goes out. Its streams are {@link ServedStream}s;
- * {@link FramesIn} tells frames apart, {@link StreamErrors} mistakes, and {@link Lifetime} has its clock. Only on its loop.
+ * An HTTP/2 client connection (RFC 9113). Its streams are {@link ServedStream}s. {@link FramesIn} dispatches frames,
+ * {@link StreamErrors} handles errors and {@link Lifetime} manages timeouts. Confined to its loop.
  */
 public final class Http2ClientConnection extends Http2ConnectionHandler implements OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Http2ClientConnection.class);
@@ -55,7 +55,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private boolean flushing;
     private boolean closing;
 
-    /** Takes the connection over from {@code before}, which may have {@code counted} it in at the gate. */
+    /** Takes over from {@code before}; {@code counted} if the listener has already counted the connection. */
     public static Http2ClientConnection after(
             OpenConnection before,
             boolean counted,
@@ -117,7 +117,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         heads.follow();
     }
 
-    /** Whether what the client sends is looked at. */
+    /** Whether client input is being read. */
     boolean reads() {
         return context().channel().isWritable();
     }
@@ -128,7 +128,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    /** Frames that came with the one that ended the connection are not looked at. */
+    /** Ignores frames that follow the one that ended the connection. */
     @Override
     protected void decode(ChannelHandlerContext own, ByteBuf in, List<Object> out) throws Exception {
         if (closing) {
@@ -138,7 +138,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    /** Netty's would read on although reading is switched off. */
+    /** Netty's implementation would keep reading with auto-read off. */
     @Override
     public void channelReadComplete(ChannelHandlerContext own) {
         inRead = false;
@@ -146,7 +146,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         flush(own);
     }
 
-    /** Sends what has been written when this turn of the loop is over: many streams share one record and one call. */
+    /** Flushes at the end of this loop iteration, so that streams share a TLS record and a system call. */
     void flushSoon() {
         if (!inRead && !flushing) {
             flushing = true;
@@ -161,7 +161,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    /** A client that does not read its answers is not read either: else they would pile up. */
+    /** Stops reading from a client that does not read its responses, which would otherwise pile up. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext own) {
         boolean writable = own.channel().isWritable();
@@ -193,7 +193,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    /** Tells the client that an end comes, and after which stream. */
+    /** Sends GOAWAY with the given last stream id. */
     void goAway(int last) {
         ChannelHandlerContext own = context();
         goAway(own, last, NO_ERROR.code(), Unpooled.EMPTY_BUFFER, own.newPromise());
@@ -205,7 +205,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         encoder().writePing(own, false, data, own.newPromise());
     }
 
-    /** There are too many connections with this one. */
+    /** Rejects a connection that exceeds the limit. */
     public void refuse() {
         end(Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many connections"));
     }
@@ -225,12 +225,12 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         if (closing) {
             return;
         }
-        if (known == null && !(cause instanceof java.io.IOException)) { // it was closed while something was on its way
+        if (known == null && !(cause instanceof java.io.IOException)) { // an IOException only means closed mid-transfer
             LOG.error("a connection failed and is closed", cause);
         }
         Http2Error error = known == null ? Http2Error.INTERNAL_ERROR : known.error();
         String reason = known == null || known.getMessage() == null ? "" : known.getMessage();
-        // What broke may have been a stream's first frame: then it is not among those that were created.
+        // If a stream's first frame caused the error, the stream was never created.
         frameWriter()
                 .writeGoAway(
                         own,
@@ -246,7 +246,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         errors.onError(own, outbound, cause, why);
     }
 
-    /** What else there is to be done is Netty's. */
+    /** Delegates the remaining error handling to Netty. */
     void resetFaulty(ChannelHandlerContext own, boolean outbound, Throwable cause, StreamException why) {
         super.onStreamError(own, outbound, cause, why);
     }
@@ -255,7 +255,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     void closeAfterSending() {
         if (!closing) {
             closing = true;
-            flow().close(); // nothing may come behind the end
+            flow().close(); // nothing may be sent after this
             lifetime.setDeadline(LingeringClose.NANOS);
             LingeringClose.begin(context(), tls);
             loop.events().execute(wire::closeStreams);
@@ -272,7 +272,6 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    /** Ends a stream before its time. */
     void reset(ServedStream served, Http2Error code) {
         served.out().drop();
         if (closing) {
@@ -283,7 +282,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         flushSoon();
     }
 
-    /** The stream's window is larger from now on. */
+    /** Enlarges the stream's receive window. */
     void widen(Http2Stream stream, int bytes) {
         if (closing) {
             return;
@@ -296,7 +295,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    /** The exchange has taken so many bytes: the client may send as many again. */
+    /** Returns consumed bytes to the receive window. */
     void consumed(Http2Stream stream, int bytes) {
         if (closing) {
             return;
@@ -323,7 +322,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         traffic.closed(this);
     }
 
-    /** The end of TLS: as when a plain connection ends. */
+    /** Treats a TLS close like the end of a plaintext connection. */
     @Override
     public void userEventTriggered(ChannelHandlerContext own, Object event) {
         if (event instanceof SslCloseCompletionEvent) {

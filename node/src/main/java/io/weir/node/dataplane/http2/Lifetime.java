@@ -8,11 +8,11 @@ import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.loop.Timed;
 
 /**
- * What a connection waits for, and how long: first for the client's settings, then for streams, and when it is drained for
- * the client to know that an end comes, and for the last stream (RFC 9113 §6.8). One connection.
+ * A connection's timeouts and graceful shutdown. Waits for the settings acknowledgement, then for streams; when
+ * draining, for the client to receive GOAWAY and for the last stream (RFC 9113 §6.8).
  */
 final class Lifetime extends Timed {
-    /** For a round trip. */
+    /** Time allowed for one round trip. */
     private static final long LAST_STREAM_NANOS = 1_000_000_000L;
 
     private static final long DRAINING_PING = 0x7765697264726169L;
@@ -24,9 +24,9 @@ final class Lifetime extends Timed {
 
     private enum Draining {
         NO,
-        /** The client was told that an end comes, and has yet to say that it knows. */
+        /** The first GOAWAY was sent; waiting for the ping acknowledgement. */
         ANNOUNCED,
-        /** The last stream is told. */
+        /** The final GOAWAY was sent. */
         LAST_STREAM
     }
 
@@ -65,7 +65,7 @@ final class Lifetime extends Timed {
         return connection.connection().numActiveStreams() == 0;
     }
 
-    /** It stands still, or takes something again. */
+    /** Updates the idle timeout when the connection stalls or resumes. */
     void watchIdle() {
         if (!settled || connection.isClosing() || !connection.reads()) {
             return;
@@ -84,7 +84,7 @@ final class Lifetime extends Timed {
         return draining != Draining.NO;
     }
 
-    /** First that an end comes, and after a round trip with which stream. */
+    /** Sends a first GOAWAY, and the last stream id after a round trip. */
     void drain() {
         draining = Draining.ANNOUNCED;
         connection.goAway(Integer.MAX_VALUE);

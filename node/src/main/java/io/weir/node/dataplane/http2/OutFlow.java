@@ -15,9 +15,9 @@ import io.netty.handler.codec.http2.Http2Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends answers within the client's windows (RFC 9113 §5.2). What fits goes out at once, an answer's head and its data in
- * one buffer; the rest waits in its {@link OutStream}, and goes in {@link SendingOrder}. Nothing here flushes. In place of
- * Netty's: a tenth of the objects a frame. One connection.
+ * A connection's outbound flow control (RFC 9113 §5.2). Data that fits is written at once, in one buffer with the head.
+ * The rest waits in its {@link OutStream} and is sent in {@link SendingOrder}. Never flushes. Allocates a tenth as many
+ * objects per frame as Netty's controller.
  */
 final class OutFlow implements Http2RemoteFlowController {
     private final Http2Connection connection;
@@ -31,7 +31,7 @@ final class OutFlow implements Http2RemoteFlowController {
     private long uncounted;
     private boolean closed;
 
-    /** @param key under which a stream has its {@link ServedStream} */
+    /** @param key the stream property that holds the {@link ServedStream} */
     OutFlow(Http2Connection connection, Http2Connection.PropertyKey key, FramesOut frames) {
         this.connection = connection;
         this.key = key;
@@ -52,7 +52,7 @@ final class OutFlow implements Http2RemoteFlowController {
         context = newContext;
     }
 
-    /** Nothing more is sent: what comes after this is forgotten. */
+    /** Discards all further output. */
     void close() {
         closed = true;
     }
@@ -74,7 +74,7 @@ final class OutFlow implements Http2RemoteFlowController {
                         known.configuration().frameSizePolicy().maxFrameSize());
     }
 
-    /** A head with the first of the body: {@code in[start, start + length)}. */
+    /** Writes a head and the first body bytes, {@code in[start, start + length)}. */
     void head(OutStream to, Http2Headers fields, ByteBuf in, int start, int length, boolean end) throws Http2Exception {
         if (closed) {
             return;
@@ -104,7 +104,7 @@ final class OutFlow implements Http2RemoteFlowController {
         }
     }
 
-    /** A head that no body or another head follows at once. */
+    /** Writes a head on its own. */
     void interim(OutStream to, Http2Headers fields) throws Http2Exception {
         if (closed) {
             return;
@@ -112,7 +112,7 @@ final class OutFlow implements Http2RemoteFlowController {
         writeHead(to, fields, false);
     }
 
-    /** More of the body, maybe nothing but its end. */
+    /** Writes more of the body; may be empty to signal its end. */
     void data(OutStream to, ByteBuf in, int start, int length, boolean end) {
         if (to.ended || closed) {
             return;
@@ -177,7 +177,7 @@ final class OutFlow implements Http2RemoteFlowController {
         uncounted += length;
     }
 
-    /** Whole KiB of bodies that were sent since this was asked. */
+    /** Whole KiB of body data sent since the last call. */
     long takeSent() {
         long whole = uncounted >> 10;
         uncounted -= whole << 10;
@@ -193,7 +193,7 @@ final class OutFlow implements Http2RemoteFlowController {
         order.prioritise(stream, urgency, takesTurns);
     }
 
-    /** Sends what waits, as far as windows and the connection allow. */
+    /** Sends queued data as far as the windows and the connection allow. */
     @Override
     public void writePendingBytes() throws Http2Exception {
         if (closed) {
@@ -315,7 +315,7 @@ final class OutFlow implements Http2RemoteFlowController {
     @Override
     public void channelWritabilityChanged() {}
 
-    /** Priorities of RFC 7540 are gone (RFC 9113 §5.3). */
+    /** RFC 7540 priorities are deprecated (RFC 9113 §5.3). */
     @Override
     public void updateDependencyTree(int child, int parent, short weight, boolean exclusive) {}
 }

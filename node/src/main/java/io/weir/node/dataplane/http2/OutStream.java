@@ -8,12 +8,12 @@ import io.weir.node.dataplane.fields.Urgency;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** What waits to be sent on one stream because a window is closed, or the connection busy. Only on its loop. */
+/** A stream's output queued behind a closed window or a busy connection. Confined to its loop. */
 final class OutStream {
-    /** A whole small part is copied: then it keeps no larger buffer from being used again. */
+    /** Parts up to this size are copied, so that they do not pin a larger buffer. */
     static final int COPIED = 16 * 1024;
 
-    /** With so much waiting, more is not asked for; half of that is little enough to go on. */
+    /** The high-water mark; writing resumes at half of it. */
     static final int MAX_WAITING = 64 * 1024;
 
     final Http2Stream stream;
@@ -27,7 +27,7 @@ final class OutStream {
     int window;
     int waiting;
     int urgency = Urgency.USUAL;
-    /** Whether it takes turns, frame by frame; else it is sent as a whole, as far as there is anything of it. */
+    /** Whether it is interleaved frame by frame, instead of sending all available data in one run. */
     boolean takesTurns = true;
 
     boolean ended;
@@ -37,7 +37,7 @@ final class OutStream {
     boolean full;
     long sent;
 
-    /** @param onRoom is told when little enough waits again */
+    /** @param onRoom called when the queue falls to the low-water mark */
     OutStream(Http2Stream stream, int window, Runnable onRoom) {
         this.stream = stream;
         this.window = window;
@@ -48,7 +48,7 @@ final class OutStream {
         return waiting == 0;
     }
 
-    /** As far as the connection lets it. */
+    /** Ignores the connection window. */
     boolean canSend() {
         return window > 0 && !isEmpty();
     }
@@ -74,7 +74,7 @@ final class OutStream {
         to.writeBytes(in, start, length);
     }
 
-    /** The next bytes, {@code most} of them or fewer. */
+    /** Removes up to {@code most} bytes from the queue. */
     ByteBuf take(int most) {
         ByteBuf first = parts.getFirst();
         int count = Math.min(most, first.readableBytes());
@@ -88,7 +88,7 @@ final class OutStream {
         return first;
     }
 
-    /** Some of it was sent. */
+    /** Signals free space after a send. */
     void tellRoom() {
         if (full && waiting <= MAX_WAITING / 2) {
             full = false;

@@ -3,16 +3,16 @@ package io.weir.node.dataplane.http2;
 import io.netty.buffer.ByteBuf;
 import io.weir.protocol.http.Octets;
 
-/** How a client says from the start that it speaks HTTP/2 (RFC 9113 §3.4). */
+/** Detects the HTTP/2 connection preface (RFC 9113 §3.4). */
 public enum Preface {
     HTTP2,
     NONE,
-    /** More bytes have to come. */
+    /** More bytes are needed. */
     UNDECIDED;
 
     private static final byte[] BYTES = Octets.ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 
-    /** What the first bytes of a connection are. */
+    /** Classifies the first bytes of a connection. */
     public static Preface of(ByteBuf in) {
         int length = Math.min(in.readableBytes(), BYTES.length);
         for (int i = 0; i < length; i++) {

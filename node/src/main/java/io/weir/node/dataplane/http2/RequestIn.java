@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream brings behind the request's head: gives it to the exchange, and keeps what that does not take now. It is
- * never more than the stream's window, which opens by what was taken. One stream.
+ * Feeds one stream's request body to the exchange and buffers what it cannot consume yet. The buffer is bounded by the
+ * stream window, which reopens as bytes are consumed.
  */
 final class RequestIn {
 
@@ -43,14 +43,14 @@ final class RequestIn {
         body = newBody;
         refused = newRefused;
         if (received || webSocket) {
-            newBody.beginRequest(fields, newRefused); // it has none
+            newBody.beginRequest(fields, newRefused); // no body
         } else {
             announced = fields.contentLength();
             newBody.beginFrames(announced);
         }
     }
 
-    /** Answers how many bytes have been taken: of these, and of those that waited. */
+    /** Returns the number of bytes consumed, both new and buffered. */
     int onData(@Nullable Exchange exchange, ByteBuf data, boolean ended) throws Http2Exception {
         int length = data.readableBytes();
         if (exchange == null || received) {
@@ -72,7 +72,7 @@ final class RequestIn {
         }
         int left = waiting();
         if (pending != null && before == null) {
-            pending = all.alloc().buffer(left).writeBytes(all); // lets go of what the connection read
+            pending = all.alloc().buffer(left).writeBytes(all); // releases the connection's read buffer
             all.release();
         }
         return waiting - left;
@@ -86,26 +86,26 @@ final class RequestIn {
         return pending == null ? 0 : pending.readableBytes();
     }
 
-    /** RFC 9113 §8.1.1: another length than was told. */
+    /** RFC 9113 §8.1.1: the length differs from the declared one. */
     private boolean isMalformed(boolean ended) {
         return announced >= 0 && (arrived > announced || ended && arrived < announced);
     }
 
-    /** What the client sends is no request: nobody is answered. */
+    /** The stream error for a malformed request, which gets no response. */
     private Http2Exception malformed() {
         return Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR, "the request is malformed");
     }
 
-    /** With them the request ends; null: they are none. */
+    /** Ends the request with trailers; {@code lines} is null if they are invalid. */
     void onTrailers(@Nullable Exchange exchange, byte @Nullable [] lines) throws Http2Exception {
-        // RFC 9113 §8.5: a stream that is connected has no fields.
+        // RFC 9113 §8.5: a CONNECT stream has no trailers.
         if (lines == null || webSocket || isMalformed(true) || TrailerNames.anyOf(lines, refused)) {
             throw malformed();
         }
         end(exchange, lines);
     }
 
-    /** The end of the request, after what waits of its body. */
+    /** Ends the request after the buffered body. */
     private void end(@Nullable Exchange exchange, byte[] trailers) {
         received = true;
         BodyReader known = body;
@@ -115,7 +115,7 @@ final class RequestIn {
         }
     }
 
-    /** Gives what waits again; answers how much of it was taken. */
+    /** Redelivers buffered bytes and returns how many were consumed. */
     int resume(@Nullable Exchange exchange, boolean tunnel) {
         if (exchange == null || feeding || pending == null && !received) {
             return 0;
@@ -129,7 +129,7 @@ final class RequestIn {
         return before - waiting();
     }
 
-    /** Gives the exchange what waits, as long as it takes any of it. */
+    /** Feeds buffered bytes for as long as the exchange consumes any. */
     private void feed(Exchange exchange) {
         if (feeding) {
             return;
@@ -162,7 +162,7 @@ final class RequestIn {
         return pending != null && in.readableBytes() < before;
     }
 
-    /** Nobody wants what waits any more. */
+    /** Discards the buffered bytes. */
     void drop() {
         if (pending != null) {
             pending.release();

@@ -4,14 +4,13 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which stream sends next, of those that have something to send and a window for it. The more urgent goes first (RFC 9218
- * §10); of what is equally urgent, streams that take turns do so frame by frame, beside the one that is to be sent as a whole.
- * One connection.
+ * Picks a connection's next stream among those with data and window. Higher urgency goes first (RFC 9218 §10). Within
+ * one urgency, incremental streams rotate frame by frame, alternating with the current non-incremental one.
  */
 final class SendingOrder {
     static final int URGENCIES = 8;
 
-    /** By urgency: those that take turns, and those that do not. */
+    /** Queues by urgency, for incremental and non-incremental streams. */
     private final ArrayDeque<OutStream>[] turns = lines();
 
     private final ArrayDeque<OutStream>[] whole = lines();
@@ -30,7 +29,7 @@ final class SendingOrder {
         return (stream.takesTurns ? turns : whole)[stream.urgency];
     }
 
-    /** It may have something to send now. */
+    /** Enqueues the stream if it can send. */
     void add(OutStream stream) {
         if (!stream.inLine && stream.canSend()) {
             stream.inLine = true;
@@ -38,7 +37,7 @@ final class SendingOrder {
         }
     }
 
-    /** It has sent a frame: one that takes no turns goes on. */
+    /** Requeues a stream after a frame. A non-incremental one keeps its place. */
     void addAgain(OutStream stream) {
         if (!stream.takesTurns && !stream.inLine && stream.canSend()) {
             stream.inLine = true;
@@ -48,7 +47,7 @@ final class SendingOrder {
         }
     }
 
-    /** From now on it is so urgent, also with what waits. */
+    /** Changes the priority, including that of queued data. */
     void prioritise(OutStream stream, int urgency, boolean takesTurns) {
         if (stream.inLine) {
             line(stream).remove(stream);
@@ -60,7 +59,7 @@ final class SendingOrder {
         }
     }
 
-    /** Frames of those that take turns, and of the one that does not, one after the other: neither starves. */
+    /** Alternates between incremental and non-incremental streams, so that neither starves. */
     @Nullable
     OutStream next(int urgency) {
         boolean fromWhole = turns[urgency].isEmpty() || !wholeWasLast && !whole[urgency].isEmpty();

@@ -26,10 +26,7 @@ import io.weir.protocol.http.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One stream of a client and the exchange on it: {@link RequestIn} has what the client sends, {@link AnswerOut} what it gets.
- * Only on its loop.
- */
+/** One client stream and its exchange. {@link RequestIn} handles input and {@link AnswerOut} output. Confined to its loop. */
 final class ServedStream extends Timed implements ClientStream {
     private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
@@ -45,7 +42,7 @@ final class ServedStream extends Timed implements ClientStream {
     private boolean tunnel;
     private long sentBefore;
 
-    /** @param webSocket whether its data are those of a WebSocket, and nothing before that is answered */
+    /** @param webSocket whether its data is WebSocket data, which is held until the handshake response */
     ServedStream(Http2ClientConnection connection, Http2Stream stream, int window, boolean webSocket) {
         this.connection = connection;
         this.stream = stream;
@@ -62,7 +59,7 @@ final class ServedStream extends Timed implements ClientStream {
         return out;
     }
 
-    /** The request's head; {@code whole}: no body follows. */
+    /** Starts with the request head; {@code whole} if no body follows. */
     void begin(ByteBuf head, boolean whole) {
         request.begin(whole);
         Exchange begun = connection.traffic().begin(this);
@@ -77,7 +74,7 @@ final class ServedStream extends Timed implements ClientStream {
         request.beginBody(body, fields, refused);
     }
 
-    /** More of the request's body; answers how many bytes have been taken. */
+    /** Receives request body data and returns the number of bytes consumed. */
     int onData(ByteBuf data, boolean ended) throws Http2Exception {
         int taken = request.onData(exchange, data, ended);
         if (!ended) {
@@ -93,7 +90,7 @@ final class ServedStream extends Timed implements ClientStream {
         }
     }
 
-    /** Trailers, with which the request ends; null: they are none. */
+    /** Ends the request with trailers; {@code lines} is null if they are invalid. */
     void onTrailers(byte @Nullable [] lines) throws Http2Exception {
         request.onTrailers(exchange, lines);
     }
@@ -166,7 +163,7 @@ final class ServedStream extends Timed implements ClientStream {
         }
     }
 
-    /** Says the end of one that the gateway ends; whether that was all. */
+    /** Sends the end of a tunnel that the gateway closes. Returns whether nothing is left to do. */
     private boolean endTunnel() {
         if (tunnel && !out.ended) {
             answer.end();
@@ -175,13 +172,13 @@ final class ServedStream extends Timed implements ClientStream {
         return false;
     }
 
-    /** What is left to send has as long as a body may stand still. */
+    /** Applies the body idle timeout to the remaining output. */
     private void watchRest() {
         sentBefore = out.sent;
         setDeadline(System.nanoTime() + terms().bodyNanos());
     }
 
-    /** RFC 9113 §8.1: with the answer complete, the client may stop sending the request. */
+    /** RFC 9113 §8.1: once the response is complete, the client may stop sending the request. */
     @Override
     public void endUnread() {
         exchange = null;
@@ -197,19 +194,19 @@ final class ServedStream extends Timed implements ClientStream {
         }
     }
 
-    /** Whether nothing of the answer waits for the client any more. */
+    /** Whether the whole response has been written. */
     boolean isAnswered() {
         return out.ended && out.isEmpty();
     }
 
-    /** What was sent is more than a head may be, and was not kept. */
+    /** Rejects a request whose headers exceeded the limit and were discarded. */
     void refuse(Problem problem) {
         Exchange begun = connection.traffic().begin(this);
         exchange = begun;
         begun.refuse(problem);
     }
 
-    /** The answer's end is on its way. */
+    /** Called when the end of the response has been written. */
     void onAnswered() {
         if (unread && !gone) {
             connection.reset(this, Http2Error.NO_ERROR);
@@ -220,11 +217,11 @@ final class ServedStream extends Timed implements ClientStream {
     public void abort() {
         if (!gone) {
             connection.reset(this, tunnel ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR);
-            connection.traffic().loop().events().execute(this::onClosed); // the exchange is not done speaking
+            connection.traffic().loop().events().execute(this::onClosed); // deferred: the exchange is still writing
         }
     }
 
-    /** The stream is closed, or is as good as closed. An exchange that has just answered ends by itself. */
+    /** The stream is closed or closing. An exchange that has just responded ends by itself. */
     void onClosed() {
         if (gone) {
             return;
@@ -250,7 +247,7 @@ final class ServedStream extends Timed implements ClientStream {
         }
     }
 
-    /** A tunnel whose other end has ended before has not ended by that. */
+    /** A tunnel whose other side closed earlier must still be ended explicitly. */
     private void goneFromTunnel() {
         Exchange current = exchange;
         if (current != null) {

@@ -15,8 +15,8 @@ import io.weir.protocol.http.HeadFault;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a mistake on one stream leads to (RFC 9113 §5.1, §5.4.2): nothing where it was on its way before the stream ended, the
- * end of the stream, or that of the connection. One connection.
+ * Handles a connection's stream errors (RFC 9113 §5.1, §5.4.2): ignores frames that were in flight when the stream
+ * ended, and otherwise resets the stream or closes the connection.
  */
 final class StreamErrors {
     private final Http2ClientConnection connection;
@@ -35,12 +35,12 @@ final class StreamErrors {
         skipped.opened(id);
     }
 
-    /** This side ends the stream before its time. */
+    /** Records a local reset. */
     void reset(int id) {
         recent.add(id);
     }
 
-    /** A stream came to nothing by the client's doing. */
+    /** Counts a stream wasted by the client. */
     void cameToNothing() throws Http2Exception {
         if (!calm.reset()) {
             throw tooMany();
@@ -56,7 +56,7 @@ final class StreamErrors {
         Http2Stream stream = wire.connection().stream(id);
         boolean isClosed = stream == null && why.error() == STREAM_CLOSED;
         if (isClosed && recent.has(id)) {
-            return; // was on its way when the stream was reset
+            return; // in flight when the stream was reset
         }
         if (isClosed && wire.fields().undelivered() == id) {
             Http2Error code = skipped.has(id) ? PROTOCOL_ERROR : STREAM_CLOSED;
@@ -70,7 +70,7 @@ final class StreamErrors {
         }
     }
 
-    /** A list that is not kept, but is not beyond all reason either. */
+    /** Rejects a header list that exceeds the limit, but not by enough to close the connection. */
     private void refuseHead(ChannelHandlerContext own, int id) {
         try {
             Http2Stream stream = wire.connection().remote().createStream(id, false);
@@ -106,13 +106,13 @@ final class StreamErrors {
                 && wire.fields().undelivered() == why.streamId();
     }
 
-    /** Whatever else is wrong with a head, it comes after the request's end. */
+    /** Headers after the end of the request are STREAM_CLOSED, whatever else is wrong with them. */
     private static StreamException late(StreamException why) {
         return (StreamException)
                 Http2Exception.streamError(why.streamId(), STREAM_CLOSED, "HEADERS after the end of the stream");
     }
 
-    /** Numbers of streams that a client has left out, which it may not come back to (RFC 9113 §5.1.1). One connection. */
+    /** Stream ids that a client skipped and may not use later (RFC 9113 §5.1.1). */
     private static final class SkippedStreams {
         private static final int MAX = 16;
 
@@ -120,7 +120,7 @@ final class StreamErrors {
         private int next;
         private int last = -1;
 
-        /** A stream was opened, with a higher number than all before. */
+        /** Records a stream opened with a new highest id. */
         void opened(int id) {
             if (id > last + 2) {
                 add(last + 2, id - 2);
@@ -137,7 +137,7 @@ final class StreamErrors {
             next = (next + 2) % ranges.length;
         }
 
-        /** Whether {@code id} was left out, as far as that is remembered. */
+        /** Whether {@code id} is in one of the retained skipped ranges. */
         boolean has(int id) {
             for (int i = 0; i < ranges.length; i += 2) {
                 if (id >= ranges[i] && id <= ranges[i + 1] && id > 0) {

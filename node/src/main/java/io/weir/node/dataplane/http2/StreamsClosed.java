@@ -3,7 +3,7 @@ package io.weir.node.dataplane.http2;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Stream;
 
-/** Tells streams and their connection how streams end. */
+/** Notifies streams and their connection of stream state changes. */
 final class StreamsClosed extends Http2ConnectionAdapter {
     private final Http2ClientConnection connection;
     private final Wire wire;

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What of Netty's HTTP/2 one connection is put together from. */
+/** The Netty HTTP/2 components of one client connection. */
 record Wire(
         Http2Connection connection,
         Http2Connection.PropertyKey key,
@@ -34,10 +34,10 @@ record Wire(
         Http2ConnectionEncoder encoder,
         FieldsDecoder fields,
         Http2Settings settings) {
-    /** Lists of fields may be so much larger than a head: those between are answered with 431. */
+    /** Header lists up to this multiple of the head limit get a 431 response. */
     private static final int FORGIVEN = 4;
 
-    /** What may be on its way on all streams; streams have windows of their own. */
+    /** Bytes in flight across all streams; each stream also has its own window. */
     static final int CONNECTION_WINDOW = 16 * 1024 * 1024;
 
     private static final int MAX_SMALL_CONTINUATIONS = 16;
@@ -51,7 +51,7 @@ record Wire(
         DefaultHttp2HeadersEncoder hpack = new DefaultHttp2HeadersEncoder(Sensitive.FIELDS);
         OutFlow flow = new OutFlow(connection, key, new FramesOut(hpack));
         connection.remote().flowController(flow);
-        // The connection's window opens at once: a stream that stands still holds no other.
+        // Refill the connection window at once, so that a stalled stream blocks no other.
         connection.local().flowController(new DefaultHttp2LocalFlowController(connection, 0.5f, true));
         Http2ConnectionEncoder encoder =
                 new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter(hpack));
@@ -89,12 +89,12 @@ record Wire(
         return stream.getProperty(key);
     }
 
-    /** Lets go of all exchanges. */
+    /** Releases all exchanges. */
     void closeStreams() {
         forEachStream(ServedStream::onClosed);
     }
 
-    /** Those that are open now, whatever becomes of them meanwhile. */
+    /** Iterates over a copy of the open streams, so the action may close them. */
     void forEachStream(Consumer<ServedStream> action) {
         List<ServedStream> all = new ArrayList<>();
         try {
@@ -112,8 +112,8 @@ record Wire(
     }
 
     /**
-     * What never enters HPACK's table (RFC 7541 §7.1): what is secret, because its presence there could be found out by
-     * guessing; and what is another one each time, because it would only push others out.
+     * Headers that HPACK never indexes (RFC 7541 §7.1): secrets, which could be guessed by probing the table, and
+     * unique values, which would only evict others.
      */
     private static final class Sensitive {
         private static final AsciiString SET_COOKIE = AsciiString.cached("set-cookie");

@@ -1,7 +1,7 @@
 /**
- * HTTP/2 with clients: one connection, many streams, an exchange on each. Netty reads frames, HPACK and the states of
- * streams; what is sent goes out by {@link io.weir.node.dataplane.http2.OutFlow}. Open {@link Http2ClientConnection} first,
- * then {@link ServedStream}.
+ * HTTP/2 client connections, with one exchange per stream. Netty handles frame parsing, HPACK and stream states; output
+ * goes through {@link io.weir.node.dataplane.http2.OutFlow}. Start with {@link Http2ClientConnection}, then {@link
+ * ServedStream}.
  */
 @NullMarked
 package io.weir.node.dataplane.http2;

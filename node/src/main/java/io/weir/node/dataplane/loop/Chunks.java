@@ -5,19 +5,18 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.weir.protocol.http.Octets;
 
-/** Puts data into chunks (RFC 9112 §7.1). */
+/** Chunked transfer encoding (RFC 9112 §7.1). */
 public final class Chunks {
-    /** No lines of trailers. */
     public static final byte[] NO_TRAILERS = {};
 
-    /** What a chunk and the end of the body take beside the data, without trailers. */
+    /** Framing bytes for one chunk plus the last chunk, without trailers. */
     public static final int ROOM = 32;
 
     private static final byte[] LAST = Octets.ascii("0\r\n");
 
     private Chunks() {}
 
-    /** {@code data}, which is released, as one chunk in a new buffer; with the end of the body if it is the {@code last}. */
+    /** Copies {@code data} into one chunk and releases it. Appends the end of the body if {@code last}. */
     public static ByteBuf of(ByteBuf data, boolean last, byte[] trailers, ByteBufAllocator allocator) {
         int length = data.readableBytes();
         ByteBuf out = allocator.buffer(length + ROOM + trailers.length);

@@ -6,7 +6,7 @@ import io.weir.protocol.http.Digits;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Scratch space in which a loop puts a head together before it is written in one piece. One loop only. */
+/** A per-loop scratch buffer for assembling a head before writing it in one piece. */
 public final class HeadBytes {
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
@@ -22,7 +22,7 @@ public final class HeadBytes {
         return length;
     }
 
-    /** Where it lies, from 0 to {@link #length}: until something is added. */
+    /** The backing array, valid from 0 to {@link #length} until the next append. */
     public byte[] bytes() {
         return bytes;
     }
@@ -85,7 +85,7 @@ public final class HeadBytes {
         }
     }
 
-    /** A new buffer with it, and with room for {@code more} bytes behind. */
+    /** Copies the content to a new buffer with room for {@code more} bytes. */
     public ByteBuf toBuffer(ByteBufAllocator allocator, int more) {
         return allocator.buffer(length + more).writeBytes(bytes, 0, length);
     }

@@ -11,10 +11,10 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.util.concurrent.ThreadAwareExecutor;
 
 /**
- * Netty's handler of epoll, without a flaw of 4.2.18: a connection that waits for nothing, as one whose peer has ended its
- * side while reading from it pauses, is taken out of epoll, and then changed there as if it still were in, which fails
- * ("epoll_ctl(..) failed with error(-2)") and loses what the peer had sent. Here it stays in, waiting for nothing but news
- * that are told once ({@code EPOLLET}), so that a connection that has hung up does not keep its loop busy either.
+ * Works around a bug in the epoll handler of Netty 4.2.18. A channel with no interest (for example half-closed by its
+ * peer while reads are paused) is removed from epoll but later modified as if still registered. That fails
+ * ("epoll_ctl(..) failed with error(-2)") and loses the peer's data. Here it stays registered with only {@code
+ * EPOLLET}, so that a hung-up connection does not spin its loop either.
  */
 final class LastingEpoll implements IoHandler {
     private final IoHandler epoll;
@@ -32,10 +32,10 @@ final class LastingEpoll implements IoHandler {
         return new LastingEpoll(factory.newHandler(executor));
     }
 
-    /** Never without an interest. */
+    /** A registration whose interest set is never empty. */
     private record Lasting(IoRegistration registration) implements IoRegistration {
         @Override
-        @SuppressWarnings("TypeParameterUnusedInFormals") // as Netty has it
+        @SuppressWarnings("TypeParameterUnusedInFormals") // follows Netty's signature
         public <T> T attachment() {
             return registration.attachment();
         }

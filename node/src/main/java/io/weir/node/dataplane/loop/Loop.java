@@ -8,7 +8,7 @@ import io.weir.node.state.Snapshots;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One event loop and all that belongs to it. Everything but {@link #events()} only on that loop. */
+/** One event loop and its resources. All but {@link #events()} is confined to that loop. */
 public final class Loop {
     private final int index;
     private final EventLoop events;
@@ -23,7 +23,7 @@ public final class Loop {
     private final Consumer<EndpointStatus> ejected;
     private long random;
 
-    /** @param ejected is told, on the loop, when an endpoint has failed too often in a row */
+    /** @param ejected called on the loop when an endpoint reaches its consecutive-failure threshold */
     public Loop(
             int index,
             EventLoop events,
@@ -42,7 +42,7 @@ public final class Loop {
         this.random = new java.security.SecureRandom().nextLong() | 1;
     }
 
-    /** Begins to keep time. Any thread, once. */
+    /** Starts the timer. Call once, from any thread. */
     public void start() {
         long tick = LoopTimer.tickNanos();
         events.scheduleWithFixedDelay(() -> timer.advance(System.nanoTime()), tick, tick, TimeUnit.NANOSECONDS);

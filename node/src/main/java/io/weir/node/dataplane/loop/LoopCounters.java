@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one loop has under way at each endpoint, and how its exchanges there went. One loop only. */
+/** In-flight, success and failure counts per endpoint. Confined to one loop. */
 public final class LoopCounters implements LoopLoad {
     private @Nullable EndpointStatus[] endpoints = new EndpointStatus[0];
     private int[] inFlight = new int[0];
@@ -32,12 +32,12 @@ public final class LoopCounters implements LoopLoad {
         inFlight[slot]++;
     }
 
-    /** Ended without a word about the endpoint: the client went away. */
+    /** Ends an exchange without an outcome, as when the client disconnects. */
     public void ended(EndpointStatus endpoint) {
         inFlight[endpoint.slot()]--;
     }
 
-    /** It has done well, and what it does goes on: a tunnel. */
+    /** Records a success for a tunnel, which stays in flight. */
     public void answered(EndpointStatus endpoint) {
         int slot = endpoint.slot();
         successes[slot]++;
@@ -49,14 +49,14 @@ public final class LoopCounters implements LoopLoad {
         proved(endpoint);
     }
 
-    /** It does what it is for, and what has begun there goes on. */
+    /** Records a success while the connection stays in flight. */
     public void proved(EndpointStatus endpoint) {
         int slot = endpoint.slot();
         successes[slot]++;
         run[slot] = 0;
     }
 
-    /** Tells {@code ejected} each time that so many failed in a row as its upstream bears. */
+    /** Calls {@code ejected} each time the consecutive failures reach the upstream's threshold. */
     public void failed(EndpointPlan endpoint, int mostInARow, Consumer<EndpointStatus> ejected) {
         int slot = endpoint.status().slot();
         inFlight[slot]--;
@@ -76,7 +76,7 @@ public final class LoopCounters implements LoopLoad {
         run = Arrays.copyOf(run, size);
     }
 
-    /** Adds what is known of each endpoint and begins to count successes and failures anew. */
+    /** Adds each endpoint's counts to {@code sink} and resets successes and failures. */
     public void collect(List<EndpointObservation> sink) {
         for (int slot = 0; slot < endpoints.length; slot++) {
             EndpointStatus endpoint = endpoints[slot];

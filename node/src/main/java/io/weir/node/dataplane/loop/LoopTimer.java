@@ -3,9 +3,9 @@ package io.weir.node.dataplane.loop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deadlines of one loop: a hashed wheel (Varghese and Lauck, 1987) whose entries are moved lazily. A deadline that moves
- * later, as nearly all do, is only written down; its entry is put where it belongs when its old turn comes. Deadlines pass
- * at most two ticks late. One loop only.
+ * A hashed timing wheel (Varghese and Lauck, 1987) with lazy rescheduling. Extending a deadline, the usual case, only
+ * writes a field; the entry moves when its old slot comes up. Deadlines fire at most two ticks late. Confined to one
+ * loop.
  */
 public final class LoopTimer {
     /** 16.8 ms. */
@@ -35,7 +35,7 @@ public final class LoopTimer {
         }
     }
 
-    /** Nanoseconds between two calls of {@link #advance} that lose nothing of the precision. */
+    /** The longest interval between {@link #advance} calls that keeps full precision. */
     public static long tickNanos() {
         return 1L << TICK_SHIFT;
     }
@@ -52,12 +52,12 @@ public final class LoopTimer {
         }
     }
 
-    /** The deadline no longer holds; another is expected soon. */
+    /** Cancels the deadline but keeps the entry linked for reuse. */
     public void clear(Timed timed) {
         timed.deadline = Timed.NEVER;
     }
 
-    /** Lets go of it altogether. */
+    /** Cancels the deadline and unlinks the entry. */
     public void remove(Timed timed) {
         timed.deadline = Timed.NEVER;
         if (timed.tick >= 0) {
@@ -95,7 +95,7 @@ public final class LoopTimer {
         return linked;
     }
 
-    /** Calls all whose deadline has passed. */
+    /** Fires all expired deadlines. */
     public void advance(long nowNanos) {
         long target = nowNanos >> TICK_SHIFT;
         while (current < target) {

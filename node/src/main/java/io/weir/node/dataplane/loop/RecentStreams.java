@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.loop;
 
-/** The streams that this side has reset last: what is still on its way for them is no mistake (RFC 9113 §5.1). One connection. */
+/** A connection's recently reset streams. Frames still in flight for them are not errors (RFC 9113 §5.1). */
 public final class RecentStreams {
     private static final int MAX = 64;
 

@@ -4,18 +4,18 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much a peer may send on one stream of HTTP/2 before it is taken (RFC 9113 §5.2). It grows while the receiver waits for more, until
- * it covers what is on its way over a long distance. What a receiver that becomes slow then leaves lying is bounded for all streams
- * together. Only on its loop.
+ * The adaptive receive window of an HTTP/2 stream (RFC 9113 §5.2). It grows while the receiver keeps up, to cover the
+ * bandwidth-delay product. Total growth across streams is capped, to bound buffering if receivers slow down. Confined
+ * to its loop.
  */
 public final class StreamWindow {
     /** 40 ms at 100 MB/s. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    /** Of the memory for buffers. */
+    /** The limit on total growth across all streams. */
     private static final long MAX_ALL_BYTES = PlatformDependent.maxDirectMemory() / 4;
 
-    /** Each time costs a round trip. */
+    /** The growth factor; each step costs a round trip. */
     private static final int GROWTH = 4;
 
     private static final AtomicLong ALL = new AtomicLong();
@@ -24,15 +24,15 @@ public final class StreamWindow {
     private int taken;
     private int grown;
 
-    /** @param size that the peer was told */
+    /** @param size the advertised initial window */
     public StreamWindow(int size) {
         this.size = size;
     }
 
     /**
-     * The receiver has taken so many bytes; answers by how much the window grows, usually not at all.
+     * Records consumed bytes and returns the window growth, usually 0.
      *
-     * @param idle it has taken all that has come, and waits for more
+     * @param idle whether the receiver has consumed everything and awaits more
      */
     public int taken(int bytes, boolean idle) {
         taken += bytes;
@@ -50,7 +50,7 @@ public final class StreamWindow {
         return more;
     }
 
-    /** The stream is over. */
+    /** Returns this window's growth to the shared budget. */
     public void close() {
         ALL.addAndGet(-grown);
         grown = 0;

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.loop;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something with a deadline, kept by a {@link LoopTimer}: costs a field write to move the deadline later. */
+/** An entry of a {@link LoopTimer}. Extending its deadline costs one field write. */
 public abstract class Timed {
     static final long NEVER = Long.MAX_VALUE;
 

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One way of talking to the kernel.
+ * A Netty I/O transport.
  *
- * @param name as configured and shown: {@code io_uring}, {@code epoll} or {@code nio}
- * @param sharesPorts whether each loop can have a listening socket of its own on one port (SO_REUSEPORT)
+ * @param name {@code io_uring}, {@code epoll} or {@code nio}
+ * @param sharesPorts whether each loop can have its own listening socket on one port (SO_REUSEPORT)
  */
 public record Transports(
         String name,
@@ -38,16 +38,16 @@ public record Transports(
 
     private static final Logger LOG = LoggerFactory.getLogger(Transports.class);
 
-    /** How much of what a peer has not taken yet is kept, before reading for it pauses. */
+    /** How much output is buffered for a slow peer before reading from the other side pauses. */
     public static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 256 * 1024);
 
-    /** Event loops, and what they run on. */
+    /** Event loops and their transport. */
     public record Loops(Transports transport, MultiThreadIoEventLoopGroup group) {}
 
     /**
-     * Starts loops on what is wanted; on the best that works, if that is for Weir to choose.
+     * Starts loops on the requested transport, or on the best working one if automatic.
      *
-     * @throws IllegalStateException when the one that is asked for does not work here, with the reason
+     * @throws IllegalStateException with the reason, if the requested one is unavailable
      */
     public static Loops start(Transport wanted, Function<Transports, MultiThreadIoEventLoopGroup> loops) {
         return switch (wanted) {
@@ -58,7 +58,7 @@ public record Transports(
         };
     }
 
-    /** That the kernel has one does not say that this process may use it: rings can exceed what it may lock in memory. */
+    /** Tries each in turn. Kernel support is not enough: io_uring rings can exceed the locked-memory limit. */
     private static Loops best(Function<Transports, MultiThreadIoEventLoopGroup> loops) {
         List<Transports> available = new ArrayList<>();
         if (IoUring.isAvailable()) {

@@ -1,6 +1,4 @@
-/**
- * One event loop as a world of its own: its timers, counters, scratch space. Open {@link Loop} first.
- */
+/** Per-loop resources: timers, counters and scratch buffers. Start with {@link Loop}. */
 @NullMarked
 package io.weir.node.dataplane.loop;
 

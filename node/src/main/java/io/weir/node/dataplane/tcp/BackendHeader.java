@@ -10,13 +10,13 @@ import io.weir.node.decide.proxy.ProxyHeaderWriter;
 import io.weir.node.state.UpstreamPlan;
 import java.net.InetSocketAddress;
 
-/** The PROXY header that an endpoint is sent ahead of all else: of TLS, too. */
+/** The PROXY header sent to an endpoint before anything else, including TLS. */
 final class BackendHeader {
     private static final byte[] NONE = {};
 
     private BackendHeader() {}
 
-    /** What the upstream's endpoints are told of {@code client}; empty where they are told nothing. */
+    /** The header describing {@code client}; empty if the upstream does not use the PROXY protocol. */
     static byte[] of(UpstreamPlan upstream, Channel client, String serverName) {
         ProxyProtocol version = upstream.model().proxyProtocol().orElse(null);
         if (version != null
@@ -34,7 +34,7 @@ final class BackendHeader {
         return NONE;
     }
 
-    /** Sends it on a connection that is just open, before anything on it knows that it is. */
+    /** Writes the header on a new connection, before any handler sees it become active. */
     static void send(byte[] header, Channel backend) {
         ChannelHandlerContext first = backend.pipeline().firstContext();
         if (header.length > 0 && first != null) {

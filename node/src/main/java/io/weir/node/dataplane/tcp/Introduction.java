@@ -15,25 +15,25 @@ import io.weir.node.state.TcpPlan;
 import io.weir.node.state.UpstreamPlan;
 import org.jspecify.annotations.Nullable;
 
-/** What a client says first, as far as it decides where its connection goes. Only on its loop. */
+/** Routes a TCP connection by the client's TLS server name. Confined to its loop. */
 final class Introduction {
     private final TcpConnection connection;
     private final TcpSide client;
     private final @Nullable TlsConnection tls;
     private @Nullable TcpPlan plan;
 
-    /** @param tls null: what the client speaks does not end here */
+    /** @param tls null if TLS is not terminated here */
     Introduction(TcpConnection connection, TcpSide client, @Nullable TlsConnection tls) {
         this.connection = connection;
         this.client = client;
         this.tls = tls;
     }
 
-    /** @param known the listener's by the live revision: a change of the document is for connections that come later */
+    /** @param known the listener's current plan; configuration changes affect only later connections */
     void begin(TcpPlan known) {
         plan = known;
         if (tls != null) {
-            return; // its handshake tells
+            return; // the handshake supplies the name
         }
         client.allowHalfClosure();
         if (known.readsNames()) {
@@ -59,8 +59,8 @@ final class Introduction {
     }
 
     /**
-     * @param serverName what it asks for; empty: nothing
-     * @param helloSeen it waits for an answer in TLS, which a refusal can be said in
+     * @param serverName the SNI name; empty if none
+     * @param helloSeen whether the client awaits a TLS reply, so that a rejection can be an alert
      */
     void named(String serverName, boolean helloSeen) {
         UpstreamPlan upstream = plan == null ? null : plan.choose(serverName);
@@ -72,14 +72,14 @@ final class Introduction {
         }
     }
 
-    /** It speaks TLS, but what it says makes no sense. */
+    /** Rejects a malformed ClientHello. */
     void malformed() {
         connection.refuse(TcpEnd.BAD_START, Alert.DECODE_ERROR);
     }
 
     /**
-     * Reads the name that a client asks for out of its TLS hello, without taking part in it; then the bytes go on as they came.
-     * What is no TLS asks for no name. Only on its loop.
+     * Peeks at the ClientHello for the SNI name, then passes the bytes on unchanged. Non-TLS traffic has no name.
+     * Confined to its loop.
      */
     private static final class NameReader extends ChannelInboundHandlerAdapter {
         private final Introduction introduction;

@@ -5,10 +5,7 @@ import io.weir.node.state.TcpEnd;
 import io.weir.node.state.TcpMeter;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Two sides of which each is given what the other sends: no faster than it takes it, with its end when the other has said
- * all. Only on its loop.
- */
+/** Relays bytes between two sides, with backpressure and half-close. Confined to its loop. */
 final class Relay {
     private static final long LINGER_NANOS = 2_000_000_000L;
 
@@ -36,7 +33,7 @@ final class Relay {
         this.idleNanos = idleNanos;
     }
 
-    /** @param first what has come from the client so far; null: nothing */
+    /** @param first client bytes already received; null if none */
     void begin(@Nullable ByteBuf first) {
         client.relayBy(this);
         backend.relayBy(this);
@@ -52,7 +49,7 @@ final class Relay {
         }
     }
 
-    /** Nothing is passed on any more. */
+    /** Stops relaying. */
     void end() {
         client.relayBy(null);
         backend.relayBy(null);
@@ -64,7 +61,7 @@ final class Relay {
 
     void onBytes(TcpSide from, ByteBuf in) {
         if (last != null) {
-            in.release(); // there is nobody to take it
+            in.release(); // the other side is closed
             return;
         }
         int count = in.readableBytes();
@@ -97,7 +94,7 @@ final class Relay {
         }
     }
 
-    /** One side has said all it had to say; the other may still. */
+    /** One side has half-closed; the other may keep sending. */
     void onInputEnded(TcpSide side) {
         if (last == null) {
             other(side).endOutput();
@@ -114,7 +111,7 @@ final class Relay {
         }
     }
 
-    /** TLS has no half: what would go to that side from now on is lost. The other is given what there is, and its end. */
+    /** TLS has no half-close, so further data for that side is lost. The other gets pending data, then EOF. */
     void onTlsEnded(TcpSide side) {
         if (last == null) {
             last = other(side);
@@ -134,7 +131,7 @@ final class Relay {
         }
     }
 
-    /** Nothing has come for too long. A side that has not taken all yet may be taking it, which nobody hears of. */
+    /** Handles the idle timeout. A side with unsent data may still be reading, which raises no event. */
     void onStill(long now) {
         if (last != null && last.outputEnded()) {
             connection.finish(TcpEnd.CLOSED);

@@ -22,10 +22,7 @@ import io.weir.protocol.http.Method;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's way to an endpoint: one after the other until one is reached. Nothing was sent to those that were not, so
- * others are always free to be tried. Only on its loop.
- */
+/** Tries endpoints in turn until one connects. Failed attempts sent no data, so retrying is always safe. Confined to its loop. */
 final class TcpAttempts {
     private final TcpConnection connection;
     private final LoopTraffic traffic;
@@ -43,8 +40,8 @@ final class TcpAttempts {
     private @Nullable EndpointPlan reached;
 
     /**
-     * @param client its address: what is hashed where the balance goes by it
-     * @param header what each connection begins with; may be empty
+     * @param client the client address, used for hash balancing
+     * @param header sent first on each connection; may be empty
      */
     TcpAttempts(TcpConnection connection, LoopTraffic traffic, UpstreamPlan upstream, byte[] client, byte[] header) {
         this.connection = connection;
@@ -56,7 +53,7 @@ final class TcpAttempts {
         this.retries = traffic.retries(upstream);
     }
 
-    /** One connection on its way to being open. */
+    /** One connection attempt. */
     private final class Attempt {
         final EndpointPlan target;
         final TcpSide side = new TcpSide(connection);
@@ -91,7 +88,7 @@ final class TcpAttempts {
             connecting.addListener(done -> connected(connecting));
         }
 
-        @SuppressWarnings("ReferenceEquality") // whether it is still this one
+        @SuppressWarnings("ReferenceEquality") // identity of the current attempt
         private boolean isOver() {
             return current != this;
         }
@@ -147,7 +144,7 @@ final class TcpAttempts {
         return (int) Math.min(upstream.model().timeouts().connect().toMillis(), Integer.MAX_VALUE);
     }
 
-    /** Goes on until an endpoint is reached or none is left to try; {@code connection} is told. */
+    /** Tries until an endpoint connects or none is left, then notifies {@code connection}. */
     void next() {
         EndpointPlan target = loop.picker().pickFor(upstream, client, loop.counters(), excluded, (int) loop.random());
         if (target == null) {
@@ -214,12 +211,12 @@ final class TcpAttempts {
         return endpoint;
     }
 
-    /** Further attempts after the first. */
+    /** Number of retries. */
     int further() {
         return Math.max(0, begun - 1);
     }
 
-    /** The attempt that is under way takes too long. */
+    /** Times out the current attempt. */
     void late() {
         Attempt attempt = current;
         if (attempt != null) {
@@ -228,7 +225,7 @@ final class TcpAttempts {
         }
     }
 
-    /** Nobody needs an endpoint any more, which says nothing about it. */
+    /** Releases the endpoint without affecting its health. */
     void release() {
         Attempt attempt = current;
         EndpointPlan held = attempt == null ? reached : attempt.target;

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection and the endpoint's that belongs to it: what one side sends goes to the other, as fast as that takes
- * it, and so do its end and its breaking off. Both are on one loop, and nothing here is used from any other.
+ * A proxied TCP connection. Relays data, closes and resets between client and endpoint, with backpressure. Both sides
+ * are confined to one loop.
  */
 public final class TcpConnection implements OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);
@@ -59,7 +59,7 @@ public final class TcpConnection implements OpenConnection {
     private boolean counted;
 
     private enum Phase {
-        /** What the client says first decides where it goes. */
+        /** Waiting for the client's first bytes to choose the upstream. */
         START,
         CONNECT,
         FORWARD,
@@ -68,8 +68,8 @@ public final class TcpConnection implements OpenConnection {
     }
 
     /**
-     * @param tls what the client speaks and what ends here; null: bytes are passed on as they come
-     * @param proxied it is still to be told whose connection this is, by {@link AnnouncedPeer.Told}
+     * @param tls the TLS terminated here; null for passthrough
+     * @param proxied whether to wait for the PROXY header, signalled by {@link AnnouncedPeer.Told}
      */
     public TcpConnection(LoopTraffic traffic, ListenerGate gate, @Nullable TlsConnection tls, boolean proxied) {
         this.traffic = traffic;
@@ -81,7 +81,7 @@ public final class TcpConnection implements OpenConnection {
         this.summary = new TcpSummary(gate.name());
     }
 
-    /** What the client's channel ends with. */
+    /** The last handler of the client's pipeline. */
     public ChannelHandler handler() {
         return client;
     }
@@ -92,7 +92,7 @@ public final class TcpConnection implements OpenConnection {
         }
         traffic.opened(this);
         if (!(client.channel().remoteAddress() instanceof InetSocketAddress peer)) {
-            finish(TcpEnd.CLIENT_RESET); // it was gone before anybody looked
+            finish(TcpEnd.CLIENT_RESET); // already disconnected
             return;
         }
         summary.begin(peer.getAddress());
@@ -104,12 +104,12 @@ public final class TcpConnection implements OpenConnection {
             }
         } else {
             loop.recorder().connectionRefused(gate.name(), ConnectionRefusal.CONNECTIONS);
-            gate.leave(); // on its way out, it takes nobody's place
+            gate.leave(); // a rejected connection must not occupy a slot
             finish(TcpEnd.OVERLOADED);
         }
     }
 
-    /** It is known whose connection this is. */
+    /** Called when the PROXY header has been read. */
     void onTold() {
         if (phase == Phase.START && AnnouncedPeer.client(client.channel()) instanceof InetSocketAddress announced) {
             summary.isOf(announced.getAddress());
@@ -117,7 +117,7 @@ public final class TcpConnection implements OpenConnection {
         }
     }
 
-    /** A node that was away does not know where connections go now. */
+    /** After a pause the node must resynchronize before routing. */
     private void start() {
         Freshness freshness = loop.snapshots().freshness();
         long now = System.nanoTime();
@@ -151,12 +151,12 @@ public final class TcpConnection implements OpenConnection {
         }
     }
 
-    /** What the client asks for by name. */
+    /** Records the SNI name. */
     void knows(String serverName) {
         summary.serverName = serverName;
     }
 
-    /** @param alert said to the client first; null: there is nothing to say */
+    /** @param alert sent to the client first; null for none */
     void refuse(TcpEnd how, @Nullable Alert alert) {
         if (alert == null) {
             finish(how);
@@ -168,7 +168,7 @@ public final class TcpConnection implements OpenConnection {
         }
     }
 
-    /** It is known where it goes. */
+    /** Connects to the chosen upstream. */
     void connect(UpstreamPlan upstream, String serverName) {
         if (phase != Phase.START) {
             return;
@@ -205,7 +205,7 @@ public final class TcpConnection implements OpenConnection {
         begun.begin(first);
     }
 
-    /** Bytes for which there is nobody yet, or any more. */
+    /** Handles bytes received before or after relaying. */
     void onBytes(TcpSide side, ByteBuf in) {
         if (side == client && (phase == Phase.START || phase == Phase.CONNECT)) {
             pending = pending == null ? in : Arrived.join(pending, in);
@@ -214,7 +214,7 @@ public final class TcpConnection implements OpenConnection {
         }
     }
 
-    /** Before anybody is there to be told. A client may have said all by then, but with TLS it takes no answer any more. */
+    /** Handles end of input before relaying. A plaintext client may half-close; a TLS client can receive no more. */
     void onInputEnded(TcpSide side, boolean inTls) {
         if (phase == Phase.START) {
             finish(TcpEnd.BAD_START);
@@ -239,7 +239,7 @@ public final class TcpConnection implements OpenConnection {
     }
 
     void onGone(TcpSide side) {
-        if (side == client || side == backend) { // else an attempt that came to nothing
+        if (side == client || side == backend) { // otherwise a failed attempt
             finish(brokenBy(side));
         }
     }
@@ -272,7 +272,7 @@ public final class TcpConnection implements OpenConnection {
         loop.timer().set(clock, nanos);
     }
 
-    /** What is connected may go on until the node stops. */
+    /** Established connections continue until the node stops. */
     @Override
     public void drain() {
         if (phase == Phase.START) {
@@ -323,7 +323,7 @@ public final class TcpConnection implements OpenConnection {
         endIfGone();
     }
 
-    /** Where it is over and both sides are closed. */
+    /** Completes the connection once it is finished and both sides are closed. */
     void endIfGone() {
         TcpSide known = backend;
         if (phase != Phase.CLOSE || !client.isGone() || known != null && !known.isGone()) {

@@ -17,7 +17,7 @@ import io.weir.node.dataplane.exchange.AnnouncedPeer;
 import io.weir.node.state.TcpEnd;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a connection that is passed on: the client's, or the endpoint's. Only on its loop. */
+/** The client or endpoint side of a proxied TCP connection. Confined to its loop. */
 final class TcpSide extends ChannelInboundHandlerAdapter {
     private final TcpConnection connection;
     private @Nullable Channel channel;
@@ -37,7 +37,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         name = context.name();
     }
 
-    /** What comes from here goes through {@code handler} first. */
+    /** Inserts {@code handler} before this one in the pipeline. */
     void addBefore(ChannelHandler handler) {
         channel().pipeline().addBefore(name, null, handler);
     }
@@ -50,27 +50,26 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         return known;
     }
 
-    /** A side that ends its output goes on reading. TLS has an end of its own instead, and no bytes after that. */
+    /** Enables half-close. TLS uses close_notify instead, after which no data flows. */
     void allowHalfClosure() {
         channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     }
 
-    /** Who is told what happens here; null: the connection is. */
+    /** Sends events to the relay, or to the connection if null. */
     void relayBy(@Nullable Relay newRelay) {
         relay = newRelay;
     }
 
-    /** Nothing more comes from here. */
     boolean inputEnded() {
         return inputEnded;
     }
 
-    /** It was told that nothing more will come. */
+    /** Whether output has been shut down. */
     boolean outputEnded() {
         return outputEnded;
     }
 
-    /** It is closed. */
+    /** Whether the channel is closed. */
     boolean isGone() {
         return gone;
     }
@@ -83,7 +82,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         channel().config().setAutoRead(reading);
     }
 
-    /** Takes the buffer over; it is sent with the next {@link #flush}. */
+    /** Takes ownership of the buffer, which is sent on the next {@link #flush}. */
     void write(ByteBuf part) {
         Channel known = channel();
         known.write(part, known.voidPromise());
@@ -93,7 +92,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         channel().flush();
     }
 
-    /** What it has not taken yet, in a measure that changes when it takes some. */
+    /** A measure of unsent data that changes whenever the peer reads some. */
     long unsent() {
         ChannelOutboundBuffer buffer = channel().unsafe().outboundBuffer();
         if (buffer == null || buffer.isEmpty()) {
@@ -103,7 +102,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         return buffer.totalPendingWriteBytes() + first;
     }
 
-    /** Says that nothing more will come, after all that was written. */
+    /** Shuts down output after all pending writes. */
     void endOutput() {
         Channel known = channel();
         known.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
@@ -129,18 +128,18 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Sends what this is, then closes. */
+    /** Writes {@code last}, then closes. */
     void closeWith(ByteBuf last) {
         setReading(false);
         channel().writeAndFlush(last).addListener(sent -> channel().close());
     }
 
-    /** Closes it, in order only where nothing is missing. */
+    /** Closes gracefully if no data was lost, and resets otherwise. */
     void end(TcpEnd how) {
         boolean whole =
                 switch (how) {
                     case CLOSED, BAD_START -> true;
-                    case IDLE -> outputEnded; // else it would take for an end what nobody has said
+                    case IDLE -> outputEnded; // a FIN would look like a normal end of stream
                     case STOPPED -> unsent() == 0;
                     case CLIENT_RESET, BACKEND_RESET, CONNECT_FAILED, OVERLOADED, NO_ENDPOINT, NO_UPSTREAM -> false;
                 };
@@ -154,13 +153,13 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** In order: TLS says goodbye. Reading ends first: with io_uring what is being read from stays open until something came. */
+    /** Closes gracefully, with close_notify. Stops reading first: with io_uring a pending read keeps the socket open. */
     void close() {
         setReading(false);
         channel().close();
     }
 
-    /** At once, so that the other end knows that something is missing. */
+    /** Closes with RST, so that the peer can detect truncation. */
     void reset() {
         Channel known = channel();
         if (!known.isOpen()) {
@@ -172,7 +171,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         if (first == null) {
             known.close();
         } else {
-            first.close(); // past TLS, which would say that all is well
+            first.close(); // bypasses TLS, which would signal a clean close
         }
     }
 

@@ -7,7 +7,7 @@ import io.weir.node.state.UpstreamPlan;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
-/** What is recorded of a connection when it is over. */
+/** The log and metrics record of a finished connection. */
 final class TcpSummary implements TcpRecord {
     private final String listener;
     private byte[] clientAddress = {};

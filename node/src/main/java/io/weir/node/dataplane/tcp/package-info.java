@@ -1,6 +1,4 @@
-/**
- * Connections that are passed on as bytes, whatever they mean. Open {@link TcpConnection} first.
- */
+/** TCP proxying of opaque byte streams. Start with {@link TcpConnection}. */
 @NullMarked
 package io.weir.node.dataplane.tcp;
 

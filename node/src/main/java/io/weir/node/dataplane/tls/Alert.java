@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.tls;
 
-/** A fatal alert in answer to a hello that no engine sees (RFC 8446 §6): plain, as nothing is agreed on yet. */
+/** A fatal alert for a hello rejected before any engine sees it (RFC 8446 §6). Sent unencrypted, as there are no keys yet. */
 public enum Alert {
     DECODE_ERROR(50),
     UNRECOGNIZED_NAME(112),
@@ -12,7 +12,7 @@ public enum Alert {
         this.number = number;
     }
 
-    /** As a record. */
+    /** The alert as a TLS record. */
     public byte[] bytes() {
         return new byte[] {21, 3, 3, 0, 2, 2, (byte) number};
     }

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS to all upstreams. Revisions that say the same about an upstream share what was made for it, with its sessions; what
- * no revision needs any more is forgotten. Thread-safe.
+ * Builds upstream TLS contexts. Revisions with the same settings share a context and its sessions; unused contexts are
+ * dropped. Thread-safe.
  */
 public final class BackendTlsCompiler implements BackendTls.Compiler {
     private static final Logger LOG = LoggerFactory.getLogger(BackendTlsCompiler.class);
@@ -26,7 +26,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
     private final TlsPorts ports;
     private final Map<String, WeakReference<UpstreamContext>> byUpstream = new HashMap<>();
 
-    /** @param blocking where certificates that have changed are taken up */
+    /** @param blocking reloads changed certificates */
     public BackendTlsCompiler(TlsPorts ports, Executor blocking) {
         this.ports = ports;
         ports.certificates().onChange(name -> blocking.execute(this::refresh));
@@ -58,7 +58,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         return context;
     }
 
-    /** Takes up files and certificates that have changed. Blocks. What cannot be used is logged, and all stays as it was. */
+    /** Reloads changed files and certificates. Blocks. Failures are logged and change nothing. */
     public synchronized void refresh() {
         for (Iterator<Map.Entry<String, WeakReference<UpstreamContext>>> all =
                         byUpstream.entrySet().iterator();

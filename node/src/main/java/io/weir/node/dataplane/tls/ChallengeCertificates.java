@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Certificates that answer a challenge (RFC 8737), with their contexts: few, and each is asked for a few times only. The
- * first to ask makes it, on a loop, as it takes a fraction of a millisecond. Thread-safe.
+ * Caches the few, rarely used contexts for ACME challenge certificates (RFC 8737). They are built on first use, on an
+ * event loop, which takes a fraction of a millisecond. Thread-safe.
  */
 final class ChallengeCertificates {
     /** RFC 8737 §3. */

@@ -27,8 +27,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Whose certificates of clients are accepted: those that lead to an authority of the trust file, are meant for clients, in
- * date, and not revoked. Immutable, thread-safe.
+ * Accepts client certificates that chain to a CA in the trust file, permit client authentication, are within their
+ * validity period and are not revoked. Immutable.
  */
 final class ClientTrust extends NobodyTrusted {
     private final X509ExtendedTrustManager chains;
@@ -93,7 +93,7 @@ final class ClientTrust extends NobodyTrusted {
         return digest.digest();
     }
 
-    /** The same for the same files on all nodes: a session that was granted under other files is not resumed. */
+    /** A digest of the trust files, equal on all nodes. Sessions established under other files are not resumed. */
     byte[] digest() {
         return digest.clone();
     }
@@ -102,7 +102,7 @@ final class ClientTrust extends NobodyTrusted {
         return Arrays.equals(digest, other.digest);
     }
 
-    /** Whether a chain that was accepted once, in the handshake that a session began with, still is. */
+    /** Revalidates the chain of a resumed session. */
     boolean stillAccepts(List<X509Certificate> chain, Instant now) {
         try {
             requireInDate(chain.get(0), now);
@@ -142,11 +142,11 @@ final class ClientTrust extends NobodyTrusted {
     }
 
     /**
-     * Lists of revoked certificates (RFC 5280 §5), by issuer. Where there are lists, what they cannot speak for is refused: a
-     * certificate whose issuer has none, or only one that is out of date. Immutable.
+     * CRLs by issuer (RFC 5280 §5). Fails closed: if any are configured, a certificate whose issuer has no current CRL
+     * is rejected. Immutable.
      */
     private static final class RevokedCertificates {
-        /** Nothing is asked for. */
+        /** Disables revocation checks. */
         static final RevokedCertificates UNKNOWN = new RevokedCertificates(Map.of());
 
         private final Map<X500Principal, List<X509CRL>> byIssuer;
@@ -155,7 +155,7 @@ final class ClientTrust extends NobodyTrusted {
             this.byIssuer = byIssuer;
         }
 
-        /** @throws IOException saying what is wrong with the text, a signature included where its issuer is an anchor */
+        /** @throws IOException if the text is malformed, or a CRL issued by a trust anchor has an invalid signature */
         static RevokedCertificates parse(byte[] pem, List<X509Certificate> anchors) throws IOException {
             Map<X500Principal, List<X509CRL>> byIssuer = new HashMap<>();
             try {
@@ -193,8 +193,8 @@ final class ClientTrust extends NobodyTrusted {
         }
 
         /**
-         * @param chain the client's certificate first; what is above it counts where its issuer has a list
-         * @throws CertificateException when one is revoked, or may be
+         * @param chain the client's certificate first; the others are checked if their issuer has a CRL
+         * @throws CertificateException if one is revoked or its status is unknown
          */
         void check(List<X509Certificate> chain, Instant now) throws CertificateException {
             if (byIssuer.isEmpty()) {

@@ -19,10 +19,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the contexts of a listener: versions, suites and the rest are the same for all its certificates. */
+/** Builds a listener's TLS contexts. All its certificates share versions, cipher suites and other settings. */
 final class ContextFactory {
     private static final String[] GROUPS = {"X25519", "P-256", "P-384"};
-    /** Netty hands the key over in a key store in memory; the usual type derives a key from its password 10,000 times over. */
+    /** Netty passes the key through an in-memory key store. The default type runs 10,000 key derivation rounds. */
     private static final String QUICK_STORE = "JKS";
 
     private static final TrustManager NOBODY = new NobodyTrusted();
@@ -34,7 +34,7 @@ final class ContextFactory {
     private final ClientAuth clientAuth;
     private final @Nullable ClientTrust trust;
 
-    /** @param sessions sessions of one such name are resumed with all its contexts, on all nodes; 32 bytes at most */
+    /** @param sessions the session id context, at most 32 bytes; sessions resume on all contexts and nodes that share it */
     ContextFactory(TlsEngine engine, ListenerTls terms, byte[] sessions, @Nullable ClientTrust trust) {
         this.engine = engine;
         this.profile = terms.profile();
@@ -55,12 +55,12 @@ final class ContextFactory {
         this.clientAuth = ClientAuth.NONE;
     }
 
-    /** For certificates that answer a challenge over one protocol of its own (RFC 8737). */
+    /** For ACME challenge certificates, which use their own ALPN protocol (RFC 8737). */
     static ContextFactory challenges(TlsEngine engine, String protocol) {
         return new ContextFactory(engine, protocol);
     }
 
-    /** Takes about a millisecond: never on a loop. */
+    /** Takes about a millisecond; never call on an event loop. */
     ShownCertificate make(CertificateMaterial material) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(material.key(), material.chain())
                 .keyStoreType(QUICK_STORE)
@@ -77,7 +77,7 @@ final class ContextFactory {
         SslContext context = builder.build();
         if (context.sessionContext() instanceof OpenSslServerSessionContext own) {
             own.setSessionIdContext(sessions);
-            own.setSessionCacheEnabled(false); // tickets only: nothing is kept for a client here
+            own.setSessionCacheEnabled(false); // tickets only, no per-client state
             if (sessions.length > 0) {
                 own.setTicketKeys(new io.netty.handler.ssl.OpenSslSessionTicketKey[0]);
             }
@@ -85,7 +85,7 @@ final class ContextFactory {
         return new ShownCertificate(material, context);
     }
 
-    /** A client that offers none of ours was refused before the engine saw it. */
+    /** A client with no protocol in common is rejected before it reaches the engine. */
     private ApplicationProtocolConfig alpn() {
         if (protocols.isEmpty()) {
             return ApplicationProtocolConfig.DISABLED;

@@ -12,13 +12,13 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/** TLS to one endpoint: its upstream's context, and the name that the endpoint has to show. Thread-safe. */
+/** TLS to one endpoint: its upstream's context and the expected server name. Thread-safe. */
 public final class EndpointTls implements BackendTls {
     private final Supplier<@Nullable SslContext> upstream;
     private final String name;
     private final int sessions;
 
-    /** @param sessions by which its sessions are found again */
+    /** @param sessions the endpoint's key in the session cache */
     EndpointTls(Supplier<@Nullable SslContext> upstream, String name, int sessions) {
         this.upstream = upstream;
         this.name = name;
@@ -26,30 +26,30 @@ public final class EndpointTls implements BackendTls {
     }
 
     /**
-     * What connections are made with now. Another object than before: those made with the old one are not to be used
-     * again. Null while none can be made, because a certificate is not there.
+     * The context for new connections, or null while a certificate is missing. When the instance changes, existing
+     * connections must not be reused.
      */
     public @Nullable SslContext current() {
         return upstream.get();
     }
 
-    /** @param begunMillis when the connection was begun, on the wall clock */
+    /** @param begunMillis the connection's wall-clock start time */
     public static boolean isResumed(SslHandler handler, long begunMillis) {
         return new EngineView(handler.engine()).isResumed(begunMillis);
     }
 
-    /** What was agreed upon; the same when nothing was agreed upon as when HTTP/1.1 was. */
+    /** Whether ALPN selected HTTP/2. No selection means HTTP/1.1. */
     public static boolean isHttp2(SslHandler handler) {
         return ApplicationProtocolNames.HTTP_2.equals(handler.applicationProtocol());
     }
 
-    /** For one connection; its handshake begins when the connection is open and has no bound in time. */
+    /** Creates a handler for one connection. The handshake starts on connect and has no timeout. */
     public SslHandler handler(SslContext context, ByteBufAllocator allocator) {
         // The library finds sessions by name and port; the port is not used for anything else.
         SslHandler handler = context.newHandler(allocator, name, sessions);
         handler.setHandshakeTimeoutMillis(0);
         if (!NetUtil.isValidIpV4Address(name) && !NetUtil.isValidIpV6Address(name)) {
-            // Also names without a dot, which the library would not ask for by itself.
+            // Set SNI explicitly, because the library omits names without a dot.
             SSLParameters parameters = handler.engine().getSSLParameters();
             parameters.setServerNames(List.of(new SNIHostName(name)));
             handler.engine().setSSLParameters(parameters);

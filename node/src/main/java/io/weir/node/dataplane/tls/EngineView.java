@@ -11,14 +11,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** What an engine says of itself after its handshake. */
+/** Reads handshake results from an engine. */
 record EngineView(SSLEngine engine) {
-    /** Whether the session is that of an earlier connection. */
+    /** Whether the session was resumed. */
     boolean isResumed(long begunMillis) {
         if (engine instanceof ReferenceCountedOpenSslEngine boring) {
             return SSL.isSessionReused(boring.sslPointer());
         }
-        return engine.getSession().getCreationTime() < begunMillis; // the JDK does not tell otherwise
+        return engine.getSession().getCreationTime() < begunMillis; // the JDK has no API for this
     }
 
     ClientTls client(String serverName) {

@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first on a TLS connection: waits for the client's hello, chooses the certificate, and gives its place to the engine,
- * which then reads the same bytes. Only on the connection's loop.
+ * The first handler on a TLS connection. Waits for the ClientHello, selects the certificate and replaces itself with
+ * the engine, which rereads the same bytes. Confined to its loop.
  */
 public final class HelloHandler extends ChannelInboundHandlerAdapter {
     private static final byte[] PLAIN =
@@ -31,7 +31,7 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf held;
     private boolean refused;
 
-    /** @param connection is told what was chosen */
+    /** @param connection receives the selection */
     public HelloHandler(TlsConnection connection) {
         this.connection = connection;
     }
@@ -76,7 +76,7 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Who offers no protocol speaks HTTP/1.1, or whatever a listener with {@code tcp} is for. */
+    /** A client without ALPN uses HTTP/1.1, or any protocol on a {@code tcp} listener. */
     private static boolean isServed(Set<String> offered, List<String> ours) {
         if (ours.isEmpty()) {
             return true;
@@ -103,7 +103,7 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
         context.writeAndFlush(Unpooled.wrappedBuffer(answer)).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** A method's first letter. */
+    /** Checks for the first letter of an HTTP method. */
     private static boolean looksLikeHttp(ByteBuf bytes) {
         byte first = bytes.getByte(bytes.readerIndex());
         return first >= 'A' && first <= 'Z';

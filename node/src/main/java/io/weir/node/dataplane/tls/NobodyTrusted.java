@@ -7,8 +7,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Accepts no certificate: for listeners that ask for none. An engine that is given nothing would take the platform's
- * authorities, which cost it milliseconds and memory.
+ * Rejects all certificates, for listeners that request none. Without it the engine would load the platform's CAs,
+ * costing milliseconds and memory.
  */
 class NobodyTrusted extends X509ExtendedTrustManager {
     private static CertificateException refusal() {

@@ -10,8 +10,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mutual TLS 1.3 between the data planes of nodes, with what their control planes show each other. Whoever the context does not
- * verify does not get through the handshake, at either end. Thread-safe.
+ * Mutual TLS 1.3 between data planes, using the cluster credentials. Both ends verify the peer during the handshake.
+ * Thread-safe.
  */
 public final class PeerTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -21,22 +21,22 @@ public final class PeerTls {
 
     private record Held(SSLContext of, SslContext client, SslContext server) {}
 
-    /** @param credential asked for each connection; another object when what is shown, or believed, has changed */
+    /** @param credential called per connection; returns a new instance when the certificate or trust changes */
     public PeerTls(Supplier<SSLContext> credential) {
         this.credential = credential;
     }
 
-    /** How another node is spoken to. */
+    /** Client TLS for connecting to another node. */
     public BackendTls to(String host) {
         return new EndpointTls(() -> current().client, host, 0);
     }
 
-    /** What a connection from another node is taken with now. */
+    /** The current context for connections from other nodes. */
     public SslContext server() {
         return current().server;
     }
 
-    @SuppressWarnings("ReferenceEquality") // another object is another credential
+    @SuppressWarnings("ReferenceEquality") // a new instance means a new credential
     private Held current() {
         Held known = held;
         SSLContext now = credential.get();

@@ -14,7 +14,7 @@ import io.weir.node.decide.tls.KeyType;
 import io.weir.node.state.CertificateMaterial;
 import java.lang.ref.Cleaner;
 
-/** A certificate with the context that shows it. Immutable, thread-safe; native memory goes when nobody refers to it. */
+/** A server certificate and its TLS context. Immutable; native memory is freed on garbage collection. */
 final class ShownCertificate {
     static final CertificateTable.Description<ShownCertificate> DESCRIPTION = new CertificateTable.Description<>() {
         @Override
@@ -51,14 +51,14 @@ final class ShownCertificate {
         return names;
     }
 
-    /** Sessions are resumed by these keys, the first one making tickets; by the library's own when there are none. */
+    /** Sets the session ticket keys; the first issues tickets. If empty, the library uses its own. */
     void resumeBy(OpenSslSessionTicketKey[] keys) {
         if (keys.length > 0 && context.sessionContext() instanceof OpenSslSessionContext sessions) {
             sessions.setTicketKeys(keys);
         }
     }
 
-    /** For a new connection. Its deadlines are the connection's own. */
+    /** Creates a handler for a new connection, which manages its own timeouts. */
     SslHandler newHandler(ByteBufAllocator allocator) {
         SslHandler handler = context.newHandler(allocator);
         handler.setHandshakeTimeoutMillis(0);

@@ -19,7 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a client's connection knows of its TLS. Only on its loop. */
+/** The TLS state of a client connection. Confined to its loop. */
 public final class TlsConnection {
     private static final byte[] NOTHING = {};
 
@@ -43,7 +43,7 @@ public final class TlsConnection {
         return front;
     }
 
-    /** @param answersChallenge no request will come */
+    /** @param answersChallenge whether this is an ACME challenge, so that no request follows */
     void chosen(SslHandler newHandler, ShownCertificate certificate, String name, boolean answersChallenge) {
         handler = newHandler;
         shown = certificate;
@@ -51,7 +51,7 @@ public final class TlsConnection {
         challenge = answersChallenge;
     }
 
-    /** The handshake is over, in this way unless it was over before. */
+    /** Records the handshake outcome, unless one is already recorded. */
     public void end(TlsHandshake how) {
         if (!ended) {
             ended = true;
@@ -59,12 +59,12 @@ public final class TlsConnection {
         }
     }
 
-    /** The engine has said why it gives up. */
+    /** Records a handshake failure reported by the engine. */
     public void failed(Throwable cause) {
         end(HandshakeFailure.of(cause));
     }
 
-    /** The handshake has succeeded. False: the connection has no further use. */
+    /** Called after a successful handshake. Returns false if the connection should be closed. */
     public boolean established() {
         SslHandler known = handler;
         if (known == null) {
@@ -94,18 +94,18 @@ public final class TlsConnection {
         return client;
     }
 
-    /** Ready lines that tell a backend the client's certificate (RFC 9440); empty where it is not told. */
+    /** Header lines that forward the client certificate (RFC 9440); empty if it is not forwarded. */
     public byte[] requestLines() {
         return requestLines;
     }
 
-    /** Whether HTTP/2 was agreed on; known when the handshake is over. */
+    /** Whether HTTP/2 was negotiated; valid after the handshake. */
     public boolean isHttp2() {
         SslHandler known = handler;
         return known != null && "h2".equals(known.applicationProtocol());
     }
 
-    /** Whether the certificate that the client was shown covers the host {@code buffer[start, end)}. */
+    /** Whether the server certificate covers the host {@code buffer[start, end)}. */
     public boolean covers(byte[] buffer, int start, int end) {
         ShownCertificate known = shown;
         if (known == null) {
@@ -116,20 +116,20 @@ public final class TlsConnection {
                 : known.names().covers(buffer, start, end);
     }
 
-    /** An IPv6 address in brackets, in the form that certificates' names are kept in. */
+    /** Normalizes a bracketed IPv6 address for comparison with certificate names. */
     private static String address(byte[] buffer, int start, int end) {
         String text = new String(buffer, start + 1, end - start - 2, StandardCharsets.ISO_8859_1);
         byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
         return bytes == null ? "" : IpAddress.text(bytes);
     }
 
-    /** Says that nothing more will come (close_notify); completes when that is sent. */
+    /** Sends close_notify; completes when it is written. */
     public ChannelFuture closeOutbound(Channel channel) {
         SslHandler known = handler;
         return known == null ? channel.newSucceededFuture() : known.closeOutbound();
     }
 
-    /** Closes at once, without a word. */
+    /** Closes at once, without close_notify. */
     public void abort(Channel channel) {
         ChannelHandlerContext context =
                 handler == null ? null : channel.pipeline().context(handler);
@@ -140,7 +140,7 @@ public final class TlsConnection {
         }
     }
 
-    /** What the engines' exceptions mean. */
+    /** Classifies TLS engine exceptions. */
     private static final class HandshakeFailure {
         private HandshakeFailure() {}
 
@@ -160,7 +160,7 @@ public final class TlsConnection {
             return one.getCause();
         }
 
-        /** BoringSSL's words and the JDK's for a client that had to show a certificate and did not. */
+        /** Matches the BoringSSL and JDK messages for a missing required client certificate. */
         private static boolean saysNoCertificate(Throwable one) {
             String message = String.valueOf(one.getMessage());
             return message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")
@@ -168,11 +168,11 @@ public final class TlsConnection {
         }
     }
 
-    /** Tells a backend the client's certificate: {@code Client-Cert} and {@code Client-Cert-Chain} (RFC 9440). */
+    /** Builds the {@code Client-Cert} and {@code Client-Cert-Chain} headers (RFC 9440). */
     private static final class ClientCertificateLines {
         private ClientCertificateLines() {}
 
-        /** @param chain the client's certificate first; empty: there is nothing to tell */
+        /** @param chain the client's certificate first; if empty, so is the result */
         static byte[] of(List<X509Certificate> chain) {
             if (chain.isEmpty()) {
                 return new byte[0];

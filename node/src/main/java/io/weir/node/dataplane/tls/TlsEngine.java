@@ -3,10 +3,10 @@ package io.weir.node.dataplane.tls;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
 
-/** Who does the cryptography. */
+/** The TLS implementation. */
 public enum TlsEngine {
     BORINGSSL(SslProvider.OPENSSL_REFCNT),
-    /** The fall-back, several times slower; tickets are the node's own, and nothing is stapled. */
+    /** The fallback: several times slower, with node-local tickets and no OCSP stapling. */
     JDK(SslProvider.JDK);
 
     private final SslProvider provider;
@@ -24,7 +24,7 @@ public enum TlsEngine {
         return provider;
     }
 
-    /** As shown to people, e.g. {@code BoringSSL} or {@code JDK 17.0.9}. */
+    /** The display name, e.g. {@code BoringSSL} or {@code JDK 17.0.9}. */
     public String text() {
         return this == BORINGSSL ? OpenSsl.versionString() : "JDK " + System.getProperty("java.version");
     }

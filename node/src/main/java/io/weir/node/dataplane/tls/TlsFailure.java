@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a handshake failed, for people. */
+/** Describes handshake failures for operators. */
 public final class TlsFailure {
     private static final int MAX_DEPTH = 12;
-    /** Of the JDK: {@code Received fatal alert: protocol_version}; of BoringSSL: {@code TLSV1_ALERT_PROTOCOL_VERSION}. */
+    /** JDK: {@code Received fatal alert: protocol_version}; BoringSSL: {@code TLSV1_ALERT_PROTOCOL_VERSION}. */
     private static final Pattern ALERT = Pattern.compile("(?:fatal alert: |V1?3?_ALERT_)([A-Za-z_]+)");
 
     private TlsFailure() {}
@@ -25,7 +25,7 @@ public final class TlsFailure {
         return find(failure, SSLException.class) != null;
     }
 
-    /** One line, without anything that the other side could have made long. */
+    /** One line, whose length the peer cannot inflate. */
     public static String reason(Throwable failure) {
         if (find(failure, NotSslRecordException.class) != null) {
             return "the peer does not use TLS";
@@ -78,7 +78,7 @@ public final class TlsFailure {
         return false;
     }
 
-    /** What the other side said (RFC 8446 §6), e.g. {@code protocol version}; empty when it said nothing. */
+    /** The peer's alert (RFC 8446 §6), e.g. {@code protocol version}; empty if none. */
     private static String alert(Throwable failure) {
         SSLException tls = find(failure, SSLException.class);
         Matcher found = ALERT.matcher(tls == null ? "" : brief(tls));
@@ -87,7 +87,7 @@ public final class TlsFailure {
                 : "";
     }
 
-    /** Its message, without anything that the other side could have made long or have lines of its own. */
+    /** The exception message, truncated and limited to printable ASCII because the peer can influence it. */
     public static String brief(Throwable failure) {
         String message = String.valueOf(failure.getMessage()).replaceAll("[^\\x20-\\x7e]", " ");
         return message.length() <= 200 ? message : message.substring(0, 200);

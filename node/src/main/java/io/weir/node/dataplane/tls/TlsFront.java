@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of one listener in one revision: its certificates as they are now. {@link #choose} and the getters are for the
- * loops; what changes it takes milliseconds and is never called on one.
+ * The TLS contexts of one listener in one revision. Event loops may call {@link #choose} and the getters. Updates take
+ * milliseconds and must run elsewhere.
  */
 public final class TlsFront {
     private static final Logger LOG = LoggerFactory.getLogger(TlsFront.class);
@@ -35,8 +35,8 @@ public final class TlsFront {
     private OpenSslSessionTicketKey[] keys;
 
     /**
-     * @param keys of tickets, the issuing one first; none: the library makes its own
-     * @throws StagingException when a certificate or file cannot be used
+     * @param keys ticket keys, the issuing one first; if empty, the library generates its own
+     * @throws StagingException if a certificate or file is unusable
      */
     TlsFront(Listener listener, ListenerTls terms, TlsPorts ports, OpenSslSessionTicketKey[] keys) {
         this.listener = listener.name();
@@ -67,26 +67,26 @@ public final class TlsFront {
         return terms;
     }
 
-    /** Null where clients are not asked for certificates. */
+    /** Null if client certificates are not requested. */
     @Nullable
     ClientTrust trust() {
         return trust;
     }
 
-    /** Null: the client is to be refused. */
+    /** Null if the client must be rejected. */
     @Nullable
     ShownCertificate choose(ClientHello hello) {
         return table.choose(hello);
     }
 
-    /** What is shown to one that asks for {@code host} over {@code acme-tls/1}; null when no challenge is open. */
+    /** The {@code acme-tls/1} certificate for {@code host}; null if no challenge is pending. */
     @Nullable
     ShownCertificate challenge(String host) {
         CertificateMaterial material = ports.certificates().tlsChallenge(host);
         return material == null ? null : ports.challenges().of(material);
     }
 
-    /** Makes anew what has changed since it was made; what cannot be used leaves all as it was. */
+    /** Rebuilds contexts whose inputs changed. Unusable inputs change nothing. */
     synchronized void refresh() {
         boolean changed = refreshTrust();
         for (String name : terms.certificates()) {
@@ -112,7 +112,7 @@ public final class TlsFront {
                 return false;
             }
             trust = now;
-            shown.clear(); // all are made again, with it
+            shown.clear(); // rebuild all with the new trust
             LOG.info("listener {}: the CA files for client certificates were reloaded", listener);
             return true;
         } catch (IOException e) {
@@ -124,7 +124,7 @@ public final class TlsFront {
         }
     }
 
-    /** Whether there is another one now. */
+    /** Returns whether the certificate changed. */
     private synchronized boolean update(String name) throws IOException {
         CertificateMaterial now = ports.certificates().current(name);
         ShownCertificate before = shown.get(name);
@@ -138,7 +138,7 @@ public final class TlsFront {
         return true;
     }
 
-    /** Who may resume here: a session of the same listener under the same trust, whatever certificate it was shown. */
+    /** The session id context: sessions resume for the same listener and trust, with any server certificate. */
     private byte[] sessions() {
         MessageDigest digest = Sha256.digest();
         digest.update((listener + '\n' + terms.client().map(ListenerTls.Client::mode) + '\n')
@@ -147,7 +147,7 @@ public final class TlsFront {
         return digest.digest(known == null ? new byte[0] : known.digest());
     }
 
-    /** Sessions are resumed by these from now on. */
+    /** Replaces the session ticket keys. */
     synchronized void resumeBy(OpenSslSessionTicketKey[] newKeys) {
         keys = newKeys;
         shown.values().forEach(one -> one.resumeBy(newKeys));

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS of all listeners: made when a revision is staged, kept up to date while it is live. Thread-safe; everything here may
- * take milliseconds and is never called on a loop.
+ * TLS for all listeners, built at staging and refreshed while live. Thread-safe. Calls may take milliseconds; never
+ * call on an event loop.
  */
 public final class TlsFronts {
     private final TlsPorts ports;
@@ -38,7 +38,7 @@ public final class TlsFronts {
         return keys;
     }
 
-    /** These are in use from now on, and no others. What has changed since they were staged is taken up. */
+    /** Replaces the live set and applies any changes made since staging. */
     public synchronized void activate(Collection<TlsFront> fronts) {
         live.clear();
         live.addAll(fronts);
@@ -56,7 +56,7 @@ public final class TlsFronts {
         }
     }
 
-    /** Takes up files that have changed: whom to trust, what is revoked. */
+    /** Reloads changed trust files and CRLs. */
     public synchronized void refresh() {
         live.forEach(TlsFront::refresh);
     }
@@ -64,7 +64,7 @@ public final class TlsFronts {
     private synchronized void resumeBy(List<TicketKey> newKeys) {
         List<OpenSslSessionTicketKey> ordered = new ArrayList<>();
         for (TicketKey one : newKeys) {
-            // The library makes tickets with the first one.
+            // The library issues tickets with the first key.
             ordered.add(
                     one.issuing() ? 0 : ordered.size(), new OpenSslSessionTicketKey(one.name(), one.hmac(), one.aes()));
         }

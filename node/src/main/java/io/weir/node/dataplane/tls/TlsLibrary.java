@@ -3,12 +3,12 @@ package io.weir.node.dataplane.tls;
 import io.weir.config.model.TlsProfile;
 import java.util.List;
 
-/** What profiles mean to the library that speaks TLS. */
+/** Maps TLS profiles to protocol versions and cipher suites. */
 final class TlsLibrary {
     private static final List<String> SUITES_13 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-    /** Forward secrecy and authenticated encryption alone, those that hardware does best first. */
+    /** Only suites with forward secrecy and AEAD; hardware-accelerated ones first. */
     private static final List<String> SUITES_12 = List.of(
             "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
             "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",

@@ -5,9 +5,9 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.TicketKeys;
 import java.io.IOException;
 
-/** What TLS of listeners is made of. Thread-safe. */
+/** The dependencies of data plane TLS. Thread-safe. */
 public final class TlsPorts {
-    /** For documents without TLS. */
+    /** For configurations without TLS. */
     public static final TlsPorts NONE = new TlsPorts(TlsEngine.best(), Certificates.NONE, TicketKeys.OWN, ref -> {
         throw new IOException("no files here");
     });
@@ -18,7 +18,7 @@ public final class TlsPorts {
     private final Secrets secrets;
     private final ChallengeCertificates challenges;
 
-    /** @param secrets reads trust stores and lists of revoked certificates */
+    /** @param secrets reads trust stores and CRLs */
     public TlsPorts(TlsEngine engine, Certificates certificates, TicketKeys tickets, Secrets secrets) {
         this.engine = engine;
         this.certificates = certificates;

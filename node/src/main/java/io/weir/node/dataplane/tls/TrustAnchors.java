@@ -9,11 +9,15 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads whom to trust from PEM text. */
+/** Parses trusted CA certificates from PEM. */
 final class TrustAnchors {
     private TrustAnchors() {}
 
-    /** @throws IOException saying what is wrong with the text */
+    /**
+     * Parses trusted CA certificates.
+     *
+     * @throws IOException describing the error in the PEM text
+     */
     static List<X509Certificate> parse(byte[] pem) throws IOException {
         List<X509Certificate> anchors = new ArrayList<>();
         try {

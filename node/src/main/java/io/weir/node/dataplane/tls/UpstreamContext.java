@@ -22,8 +22,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What connections to the endpoints of one upstream are made with now: made anew when its trust or its certificate
- * changes, with sessions of its own, so that none that was granted under the old trust is resumed. Thread-safe.
+ * The client TLS context of one upstream. Rebuilt with an empty session cache when its trust or certificate changes, so
+ * that old sessions are not resumed. Thread-safe.
  */
 final class UpstreamContext {
     private final UpstreamTls settings;
@@ -34,7 +34,7 @@ final class UpstreamContext {
     private @Nullable CertificateMaterial shown;
     private volatile @Nullable SslContext context;
 
-    /** Nothing can be connected to before the first {@link #refresh}. */
+    /** Unusable until the first {@link #refresh}. */
     UpstreamContext(UpstreamTls settings, UpstreamProtocol protocol, TlsPorts ports) {
         this.settings = settings;
         this.protocol = protocol;
@@ -49,23 +49,23 @@ final class UpstreamContext {
         return protocol;
     }
 
-    /** A number of its own for each endpoint: endpoints of one name do not have each other's sessions. */
+    /** A unique session cache key per endpoint, so that endpoints with the same name share no sessions. */
     synchronized int sessions(String endpoint) {
         Integer known = endpoints.putIfAbsent(endpoint, endpoints.size() + 1);
         return known == null ? endpoints.size() : known;
     }
 
-    /** Null while the certificate that is to be shown is not there. */
+    /** Null while the client certificate is unavailable. */
     @Nullable
     SslContext current() {
         return context;
     }
 
     /**
-     * Looks whether something has changed, and blocks for it. After a failure all is as before.
+     * Rebuilds the context if its inputs changed. Blocks. A failure changes nothing.
      *
-     * @return whether connections are made differently from now on
-     * @throws IOException what is wrong with the files
+     * @return whether the context changed
+     * @throws IOException if a file is unusable
      */
     @SuppressWarnings("ReferenceEquality") // a certificate that was replaced is another object
     synchronized boolean refresh() throws IOException {
@@ -88,7 +88,7 @@ final class UpstreamContext {
 
     private SslContext build(byte[] trust, Optional<CertificateMaterial> own) throws IOException {
         SslContextBuilder builder = SslContextBuilder.forClient()
-                // Contexts are few and engines long-lived: what frees them is the garbage collector.
+                // Contexts are few and engines long-lived, so the garbage collector frees them.
                 .sslProvider(ports.engine() == TlsEngine.BORINGSSL ? SslProvider.OPENSSL : SslProvider.JDK)
                 .protocols(TlsLibrary.protocols(settings.profile()))
                 .ciphers(TlsLibrary.suites(settings.profile()), SupportedCipherSuiteFilter.INSTANCE)
@@ -103,7 +103,7 @@ final class UpstreamContext {
         try {
             SslContext built = builder.build();
             if (built.sessionContext() instanceof OpenSslSessionContext sessions) {
-                // Lets endpoints with TLS 1.2 give tickets as well, which the library leaves to TLS 1.3 otherwise.
+                // Enables TLS 1.2 session tickets; by default the library uses tickets only with TLS 1.3.
                 sessions.setTicketKeys(new OpenSslSessionTicketKey[0]);
             }
             return built;
@@ -112,7 +112,7 @@ final class UpstreamContext {
         }
     }
 
-    /** An endpoint that knows nothing of ALPN may come without: then it speaks HTTP/1.1. */
+    /** An endpoint without ALPN support is accepted and uses HTTP/1.1. */
     private static ApplicationProtocolConfig alpn(UpstreamProtocol protocol) {
         return new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,

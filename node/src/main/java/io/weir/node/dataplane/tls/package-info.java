@@ -1,7 +1,7 @@
 /**
- * TLS: which library speaks it, contexts for listeners and for endpoints, why handshakes fail. Contexts are made where
- * blocking is allowed and swapped whole; a connection keeps the one it began with. Open {@code TlsFront} for listeners,
- * {@code BackendTlsCompiler} for endpoints.
+ * TLS providers, contexts and handshake diagnostics. Contexts are built off the event loops and swapped atomically; a
+ * connection keeps its original one. Start with {@code TlsFront} for listeners and {@code BackendTlsCompiler} for
+ * endpoints.
  */
 @NullMarked
 package io.weir.node.dataplane.tls;

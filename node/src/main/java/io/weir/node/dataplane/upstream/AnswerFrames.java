@@ -9,7 +9,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.weir.node.dataplane.fields.Urgency;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the frames of a {@link SharedConnection} to the exchanges that they are for. */
+/** Dispatches the frames of a {@link SharedConnection} to their exchanges. */
 final class AnswerFrames extends Http2FrameAdapter {
     /** RFC 8441 §3. */
     private static final char ENABLE_CONNECT_PROTOCOL = 8;

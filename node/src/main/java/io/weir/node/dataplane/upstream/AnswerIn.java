@@ -7,8 +7,8 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what an endpoint answers in HTTP/1.1: finds the head, follows the body to its end, and gives both to the {@link
- * AnswerSink} of the exchange that asked. One connection, one answer after the other.
+ * Parses successive HTTP/1.1 responses on one upstream connection and passes head and body to the exchange's {@link
+ * AnswerSink}.
  */
 final class AnswerIn {
     private static final int USUAL_HEAD = 4096;
@@ -34,40 +34,39 @@ final class AnswerIn {
         headRead = false;
     }
 
-    /** Whom the answer is for; null: for nobody, or nobody any more. */
+    /** The current sink, or null if there is none. */
     @Nullable
     AnswerSink sink() {
         return sink;
     }
 
-    /** Nobody wants what is still to come. */
+    /** Detaches the sink. */
     void leave() {
         sink = null;
     }
 
-    /** Whether the head has come. */
+    /** Whether the head has been received. */
     boolean isBegun() {
         return headRead;
     }
 
-    /** Whether bytes go both ways, without end. */
     boolean isTunnel() {
         return tunnel;
     }
 
-    /** Whether the connection's end is the answer's, which is complete with it. */
+    /** Whether the body is delimited by connection close. */
     boolean endsWithConnection() {
         return headRead && body.framing() == BodyReader.Framing.CLOSE;
     }
 
-    /** Takes the buffer over. */
+    /** Takes ownership of the buffer. */
     void read(ByteBuf more) {
         ByteBuf in = join(more);
         try {
             if (sink != null) {
                 readOn(in);
             } else if (!tunnel) {
-                connection.close(); // nobody asked
+                connection.close(); // unsolicited data
             }
         } finally {
             in.release();
@@ -111,7 +110,7 @@ final class AnswerIn {
         }
     }
 
-    /** Where it ends. Keeps the bytes when there are too few. */
+    /** Returns the end of the head. Buffers the bytes if it is incomplete. */
     private int parseHead(ByteBuf in) {
         int available = in.readableBytes();
         int count = Math.min(available, USUAL_HEAD);
@@ -139,7 +138,7 @@ final class AnswerIn {
         return tunnel;
     }
 
-    /** Whether reading may go on. A 100 was answered already, and nobody asked for this 101. */
+    /** Returns whether to keep reading. The gateway has already sent 100, and a 101 here is unsolicited. */
     private boolean interim(AnswerSink whose) {
         int status = scratch.head.status();
         if (status == 101) {
@@ -184,7 +183,7 @@ final class AnswerIn {
         }
     }
 
-    /** Moves over what belongs to the body, lets the connection go at its end; false when it is malformed. */
+    /** Advances over the body and releases the connection at its end. Returns false if malformed. */
     private boolean readBody(ByteBuf in) {
         body.read(in, null);
         if (body.bad()) {
@@ -193,12 +192,12 @@ final class AnswerIn {
         }
         if (body.ended()) {
             sink = null;
-            connection.answered(keeps && !in.isReadable()); // more than the answer is nothing that was asked for
+            connection.answered(keeps && !in.isReadable()); // trailing bytes prevent reuse
         }
         return true;
     }
 
-    /** What came is no answer. */
+    /** Fails on a malformed response. */
     private void fail() {
         AnswerSink whose = sink;
         sink = null;
@@ -208,7 +207,7 @@ final class AnswerIn {
         }
     }
 
-    /** A tunnel's other side has said all it had to say. */
+    /** The upstream has half-closed the tunnel. */
     void endTunnel() {
         AnswerSink whose = sink;
         if (tunnel && whose != null) {
@@ -216,7 +215,7 @@ final class AnswerIn {
         }
     }
 
-    /** The connection is closed; answers who has still to be told. */
+    /** Called on close; returns the sink that still needs to be notified. */
     @Nullable
     AnswerSink end() {
         AnswerSink whose = sink;

@@ -4,37 +4,37 @@ import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.protocol.http.ParsedResponse;
 
-/** Whom an answer is for. Called on the loop; the buffers belong to the caller. */
+/** Receives an upstream response. Called on the loop; the caller owns the buffers. */
 public interface AnswerSink {
-    /** A head between 102 and 199. */
+    /** Receives an interim response (102 to 199). */
     void onInterim(ParsedResponse head);
 
     /**
-     * Whether this 101 is what was asked for. Then it is a head like any other ({@link #onHead}, in {@link
-     * BodyReader.Framing#FRAMES}), and bytes go both ways afterwards until both sides have ended: the connection stays this
-     * sink's until {@link #onFailure} or {@link UpstreamStream#abandon}, also when {@link #onBody} says that no more comes.
+     * Whether to accept this 101. If so, it is passed to {@link #onHead} with {@link BodyReader.Framing#FRAMES}, and
+     * bytes flow both ways until both sides end. The sink keeps the connection until {@link #onFailure} or {@link
+     * UpstreamStream#abandon}, even after {@link #onBody} signals the end.
      *
-     * @param head valid during the call only
+     * @param head valid only during the call
      */
     boolean takesTunnel(ParsedResponse head);
 
     /**
-     * The head, and what came with it of the body: {@code in[start, start + length)}.
+     * Receives the head and the first body bytes, {@code in[start, start + length)}.
      *
-     * @param head valid during the call only
-     * @param ended the answer is complete; its connection is no longer this sink's
+     * @param head valid only during the call
+     * @param ended the response is complete and the sink no longer owns the connection
      */
     void onHead(ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended);
 
-    /** More of the body, maybe nothing but its end. */
+    /** Receives more of the body; may be empty to signal its end. */
     void onBody(ByteBuf in, int start, int length, boolean ended);
 
-    /** The end of a body in {@link BodyReader.Framing#FRAMES}, with lines of trailers; each ends with CR LF. */
+    /** Ends a {@link BodyReader.Framing#FRAMES} body with CRLF-terminated trailer lines. */
     void onTrailers(byte[] lines);
 
-    /** The connection is closed and no longer this sink's. */
+    /** The connection is closed and the sink no longer owns it. */
     void onFailure(Failure failure);
 
-    /** The endpoint takes more of the request again. */
+    /** The upstream can accept more request data. */
     void onUpstreamWritable();
 }

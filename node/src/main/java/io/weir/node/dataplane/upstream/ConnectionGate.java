@@ -5,8 +5,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The connections of one node to one endpoint whose number is limited: the one thing that loops share about an endpoint.
- * Touched when a connection opens or closes, not when it is used again. Thread-safe.
+ * Limits a node's connections to one endpoint. This is the only pool state that loops share, and is touched on open and
+ * close, not on reuse. Thread-safe.
  */
 final class ConnectionGate {
     private final AtomicInteger open = new AtomicInteger();
@@ -49,7 +49,7 @@ final class ConnectionGate {
         return false;
     }
 
-    /** After {@link #tryWait}: connections that are idle on any loop, and those closed meanwhile, count again. */
+    /** Call after {@link #tryWait} to reclaim idle or recently closed connections on all loops. */
     void makeRoom() {
         pools.forEach(EndpointPool::makeRoomSoon);
     }
@@ -62,7 +62,7 @@ final class ConnectionGate {
         return waiting.get() > 0;
     }
 
-    /** Whether a loop waits that has no connection at all. */
+    /** Whether a waiting loop has no connection at all. */
     boolean someStarve() {
         return starving.get() > 0;
     }

@@ -1,15 +1,15 @@
 package io.weir.node.dataplane.upstream;
 
 /**
- * Who asked for a connection. Each request for one has a ticket, so that what comes too late is told from what is wanted
- * now. Called on the loop.
+ * Requests an upstream connection. Each request has a ticket, to distinguish late results from current ones. Called on
+ * the loop.
  */
 public interface ConnectionTaker {
-    /** False once it has given that request up. */
+    /** False once that request has been abandoned. */
     boolean wantsConnection(long ticket);
 
     void onConnection(UpstreamStream stream);
 
-    /** Nothing was sent. Only while it is wanted. */
+    /** Connecting failed and nothing was sent. Not called for abandoned requests. */
     void onNoConnection(Failure failure);
 }

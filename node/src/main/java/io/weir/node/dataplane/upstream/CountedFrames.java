@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import org.jspecify.annotations.Nullable;
 
-/** Holds all frames of an endpoint against its {@link FrameBudget}, those that are ignored afterwards among them. */
+/** Charges all frames from an endpoint to its {@link FrameBudget}, including those later ignored. */
 final class CountedFrames implements Http2FrameReader {
     private final Http2FrameReader reader;
     private final FrameBudget budget;
@@ -25,7 +25,7 @@ final class CountedFrames implements Http2FrameReader {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // the decoder changes it once, behind the first settings
+    @SuppressWarnings("ReferenceEquality") // the decoder replaces it once, after the first SETTINGS
     public void readFrame(ChannelHandlerContext context, ByteBuf in, Http2FrameListener listener)
             throws Http2Exception {
         Counting known = counting;
@@ -69,7 +69,7 @@ final class CountedFrames implements Http2FrameReader {
             return super.onDataRead(context, stream, data, padding, end);
         }
 
-        /** Interim heads and those of streams that are gone earn nothing: a final head pays for itself. */
+        /** Only a final head earns credit; interim heads and those of closed streams do not. */
         @Override
         public void onHeadersRead(
                 ChannelHandlerContext context, int stream, Http2Headers headers, int padding, boolean end)

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One loop's connections to one endpoint, and who wants one: those that carry one exchange at a time wait in {@link
- * IdleConnections}, the others are {@link SharedConnections}. Only on its loop, but for what says otherwise.
+ * One loop's connection pool for one endpoint. Idle HTTP/1.1 connections are in {@link IdleConnections}, multiplexed
+ * ones in {@link SharedConnections}. Confined to its loop unless noted.
  */
 final class EndpointPool {
     private final Loop loop;
@@ -55,7 +55,7 @@ final class EndpointPool {
         }
     }
 
-    /** Nothing is there for it now. */
+    /** Called when no connection is immediately available. */
     private void request(Wait wait) {
         if (sharing && shared.willHaveRoom()) {
             shared.await(wait);
@@ -80,7 +80,7 @@ final class EndpointPool {
         }
     }
 
-    /** A new revision may say something else, also where the endpoint is. */
+    /** Applies a new revision, which may also change the endpoint's address. */
     private void follow(EndpointTerms now) {
         EndpointTerms before = terms;
         terms = now;
@@ -90,8 +90,8 @@ final class EndpointPool {
         }
     }
 
-    /** What was agreed under another trust, or as somebody else, is not used again. */
-    @SuppressWarnings("ReferenceEquality") // another object is another trust
+    /** Connections made with an old trust store or client certificate are not reused. */
+    @SuppressWarnings("ReferenceEquality") // a new instance means new TLS settings
     private void followTls() {
         EndpointTls tls = terms().tls();
         SslContext now = tls == null ? null : tls.current();
@@ -175,11 +175,11 @@ final class EndpointPool {
         requestAgain(waits);
         roomAgain(connection);
         if (waiting.othersStarve()) {
-            connection.retire(); // after those that it has been given now
+            connection.retire(); // once the streams just assigned have finished
         }
     }
 
-    /** A connection on which HTTP/2 may have been spoken did not come about. */
+    /** A possibly HTTP/2 connection failed to open. */
     void notOpened(Failure failure) {
         gone();
         shared.openingEnded().forEach(wait -> wait.fail(failure));
@@ -197,7 +197,7 @@ final class EndpointPool {
         return known;
     }
 
-    /** The connection has done its exchange and can do another. */
+    /** Returns a reusable connection to the pool. */
     @SuppressWarnings("ReferenceEquality") // as in followTls
     void release(UpstreamConnection connection) {
         followTls();
@@ -209,13 +209,13 @@ final class EndpointPool {
         if (next != null) {
             next.taker().onConnection(connection);
         } else if (gate.someWait()) {
-            connection.close(); // another loop waits for the right to open one
+            connection.close(); // another loop is waiting for a slot
         } else {
             idle.add(connection, idleNanos());
         }
     }
 
-    /** It may take another exchange, or nothing at all is on it now. */
+    /** Called when the connection has stream capacity again or becomes idle. */
     void roomAgain(SharedConnection connection) {
         while (connection.hasRoom()) {
             Wait next = waiting.next();
@@ -229,7 +229,7 @@ final class EndpointPool {
         }
     }
 
-    /** It takes no further exchange. */
+    /** Called when the connection stops accepting exchanges. */
     void retired(SharedConnection connection) {
         shared.remove(connection);
     }
@@ -265,7 +265,7 @@ final class EndpointPool {
         return terms().idleNanos();
     }
 
-    /** It does nothing more but send what is left: bounded. */
+    /** Limits the time a closing connection may take to flush. */
     void closesSoon(UpstreamConnection connection) {
         idle.closesSoon(connection);
     }
@@ -284,7 +284,7 @@ final class EndpointPool {
         return open;
     }
 
-    /** {@code taker} has given up; whether it waited for others to let go of a connection. */
+    /** Cancels the request of {@code taker}. Returns whether it was queued behind the connection limit. */
     boolean forget(ConnectionTaker taker, long ticket) {
         Wait wait = new Wait(taker, ticket);
         boolean waited = waiting.forget(wait);
@@ -299,7 +299,7 @@ final class EndpointPool {
         loop.events().execute(this::serve);
     }
 
-    /** Somebody waits: a connection that carries nothing here is worth more there. Any thread. */
+    /** Gives up an idle connection in favour of a waiter on any loop. Any thread. */
     void makeRoomSoon() {
         loop.events().execute(() -> {
             boolean closed = gate.someWait() && idle.closeOldest();

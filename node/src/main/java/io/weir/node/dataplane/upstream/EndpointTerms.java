@@ -8,7 +8,7 @@ import io.weir.node.state.UpstreamPlan;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** What a revision says about connections to one endpoint, ready for use. */
+/** A revision's precomputed connection settings for one endpoint. */
 record EndpointTerms(
         UpstreamPlan upstream,
         EndpointPlan endpoint,
@@ -37,13 +37,13 @@ record EndpointTerms(
         return endpoint.protocol();
     }
 
-    /** Null: in plain text. */
+    /** Null for plaintext. */
     @Nullable
     EndpointTls tls() {
         return (EndpointTls) endpoint.tls();
     }
 
-    /** Whether the endpoint is where it was, and spoken to as it was. */
+    /** Whether address and protocol are unchanged. */
     boolean isReachedAs(EndpointTerms before) {
         return address().equals(before.address()) && protocol() == before.protocol();
     }

@@ -1,23 +1,23 @@
 package io.weir.node.dataplane.upstream;
 
-/** Why an attempt at an endpoint came to nothing. */
+/** Why an upstream attempt failed. */
 public enum Failure {
     /** The connection was refused, or the endpoint has no address. Nothing was sent. */
     CONNECT,
-    /** No connection in time. Nothing was sent. */
+    /** Connecting timed out. Nothing was sent. */
     CONNECT_TIMEOUT,
-    /** The endpoint answered, but no TLS that can be trusted came about, or it refused this side's. */
+    /** The TLS handshake failed, or either side rejected the other's certificate. */
     TLS,
-    /** All connections are busy and too many wait already. Nothing was sent. */
+    /** All connections are busy and the queue is full. Nothing was sent. */
     OVERLOADED,
-    /** The endpoint has said that it has not done anything with the request, and will not. */
+    /** The endpoint refused the request without processing it. */
     REFUSED,
-    /** The head is larger than the endpoint takes: nothing is wrong with that. Nothing was sent. */
+    /** The head exceeds the endpoint's limit, which is not an endpoint fault. Nothing was sent. */
     TOO_LARGE,
-    /** The connection broke, or the endpoint ended the exchange, before the answer was complete. */
+    /** The connection or stream ended before the response was complete. */
     RESET,
-    /** What came is not HTTP. */
+    /** The response is not valid HTTP. */
     MALFORMED,
-    /** No answer in time. */
+    /** The response timed out. */
     TIMEOUT
 }

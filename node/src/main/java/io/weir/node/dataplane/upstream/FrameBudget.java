@@ -1,18 +1,18 @@
 package io.weir.node.dataplane.upstream;
 
 /**
- * How many frames an endpoint may send that bring nothing: settings, pings, resets, empty data and the like cost their
- * receiver as much as their sender, and there is no end to them. What brings something on earns room for more, because
- * window updates, and the pings by which some measure the way, grow with the traffic. Time comes in; one thread.
+ * Limits overhead frames from an endpoint (settings, pings, resets, empty data), which are otherwise unbounded. Useful
+ * frames earn credit, because window updates and round-trip pings grow with traffic. The caller supplies the time;
+ * single-threaded.
  */
 final class FrameBudget {
-    /** So many at once. */
+    /** The burst size. */
     static final int MAX = 2_000;
 
-    /** And so many a second, in the long run. */
+    /** The sustained rate. */
     static final int PER_SECOND = 100;
 
-    /** For each frame of either side that brings something on. */
+    /** Credit per useful frame in either direction. */
     static final int EARNED = 4;
 
     private static final long NANOS_PER_FRAME = 1_000_000_000L / PER_SECOND;
@@ -28,12 +28,12 @@ final class FrameBudget {
         earn(0);
     }
 
-    /** For a frame that sent so many bytes: some endpoints answer each 4 KiB with an update of both windows. */
+    /** Credits sent bytes, because some endpoints update both windows every 4 KiB. */
     void earn(int bytes) {
         left = Math.min(MAX, left + EARNED + (bytes >> 10));
     }
 
-    /** Takes the place of one frame; false: there was none, and the connection is to be ended. */
+    /** Charges one frame. Returns false if the budget is exhausted and the connection must close. */
     boolean spend(long nowNanos) {
         if (left == 0) {
             refill(nowNanos);

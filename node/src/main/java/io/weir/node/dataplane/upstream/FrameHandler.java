@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The frames of a {@link SharedConnection}, between it and the library: lines of heads become fields. Only on its loop. */
+/** Adapts a {@link SharedConnection} to Netty's HTTP/2 codec and converts head lines to headers. Confined to its loop. */
 final class FrameHandler extends Http2ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FrameHandler.class);
     private static final long GOODBYE_MILLIS = 1_000;
@@ -76,7 +76,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         return stream;
     }
 
-    /** Null: not one of an exchange. */
+    /** Null if the stream has no exchange. */
     @Nullable
     SharedStream exchange(int id) {
         Http2Stream stream = connection().stream(id);
@@ -122,7 +122,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         }
     }
 
-    /** The stream's window is larger from now on. */
+    /** Enlarges the stream's receive window. */
     void widen(Http2Stream stream, int bytes) {
         try {
             decoder().flowController().incrementWindowSize(stream, bytes);
@@ -131,7 +131,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         }
     }
 
-    /** The exchange has taken so many bytes of its answer: the endpoint may send as many again. */
+    /** Returns consumed response bytes to the receive window. */
     void giveBack(Http2Stream stream, int bytes) {
         try {
             if (decoder().flowController().consumeBytes(stream, bytes)) {
@@ -148,7 +148,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         flushSoon();
     }
 
-    /** What several exchanges write in one turn of the loop goes out together. */
+    /** Coalesces all writes of one loop iteration into one flush. */
     private void flushSoon() {
         if (!flushing) {
             flushing = true;
@@ -163,7 +163,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         }
     }
 
-    /** Says that nothing more will come, and closes. */
+    /** Sends GOAWAY and closes. */
     void leave() {
         ChannelHandlerContext to = context();
         goAway(to, 0, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, to.newPromise());
@@ -171,7 +171,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         to.close();
     }
 
-    /** Closes without a word: nobody is there. */
+    /** Closes without GOAWAY, because the peer is unresponsive. */
     void abort() {
         context().close();
     }
@@ -206,7 +206,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         }
     }
 
-    /** Frames of streams that were reset were on their way then: there is nothing to be said. */
+    /** Ignores frames that were in flight when their stream was reset. */
     @Override
     protected void onStreamError(
             ChannelHandlerContext context, boolean outbound, Throwable cause, Http2Exception.StreamException error) {
@@ -220,15 +220,16 @@ final class FrameHandler extends Http2ConnectionHandler {
         if (outbound) {
             boolean tooLarge = error instanceof Http2Exception.HeaderListSizeException;
             Failure failure = tooLarge ? Failure.TOO_LARGE : Failure.RESET;
-            context.executor().execute(() -> fault(exchange, failure, error)); // whoever sends is still sending
+            context.executor()
+                    .execute(() -> fault(exchange, failure, error)); // deferred: the send call has not returned
         } else {
             fault(exchange, Failure.MALFORMED, error);
         }
     }
 
-    /** RFC 9113 §5.1: the endpoint itself has ended it. Its data earned nothing. */
+    /** RFC 9113 §5.1: the endpoint itself closed the stream. Its data earned no credit. */
     private void resetUnknownStream(int id) {
-        recent.add(id); // once is enough
+        recent.add(id); // reset only once
         ChannelHandlerContext to = context();
         for (int i = 0; i < 2 * FrameBudget.EARNED; i++) {
             if (!budget.spend(System.nanoTime())) {

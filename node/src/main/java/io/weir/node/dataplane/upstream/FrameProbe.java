@@ -18,7 +18,7 @@ import io.weir.protocol.grpc.GrpcHealth;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The one exchange of a probe over HTTP/2: a page, or a gRPC call. Only on its loop. */
+/** One health probe over HTTP/2: an HTTP request or a gRPC call. Confined to its loop. */
 final class FrameProbe extends Http2FrameAdapter {
     private static final int STREAM = 1;
     private static final int MAX_MESSAGE_LENGTH = 1024;
@@ -31,7 +31,7 @@ final class FrameProbe extends Http2FrameAdapter {
     private boolean serving;
     private boolean headRead;
 
-    /** Takes what came of it, maybe more than once. */
+    /** Receives the result, possibly more than once. */
     interface Verdict {
         void is(boolean healthy, String reason);
     }
@@ -43,7 +43,7 @@ final class FrameProbe extends Http2FrameAdapter {
         this.then = then;
     }
 
-    /** What asks, and reads the answer, once it is added to a pipeline that is connected. */
+    /** A handler that sends the probe and reads the response once added to a connected pipeline. */
     static Http2ConnectionHandler handler(Health.Probe probe, String endpoint, boolean secure, Verdict then) {
         return new Asking(new FrameProbe(probe, host(probe).orElse(endpoint), secure, then)).build();
     }
@@ -111,7 +111,7 @@ final class FrameProbe extends Http2FrameAdapter {
         }
     }
 
-    /** Behind the preface. */
+    /** Sends the request after the preface. */
     private void ask(ChannelHandlerContext context, Http2ConnectionHandler handler) {
         Http2Headers fields = new DefaultHttp2Headers(false)
                 .scheme(secure ? "https" : "http")

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How TLS, and HTTP/2, with one endpoint goes: counted, and said when it fails: at once, then every ten seconds, or when
- * the reason is another. One loop.
+ * Counts TLS handshakes with one endpoint and logs TLS and HTTP/2 failures: at once, then every ten seconds or when the
+ * reason changes. Confined to one loop.
  */
 public final class Handshakes {
     private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
@@ -32,7 +32,7 @@ public final class Handshakes {
         say(endpoint, "TLS", reason);
     }
 
-    /** What answers does not speak HTTP/2, or not as it has to. */
+    /** The endpoint does not support HTTP/2 or violates it. */
     void broken(EndpointPlan endpoint, String reason) {
         say(endpoint, "HTTP/2", reason);
     }

@@ -6,31 +6,31 @@ import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
 
-/** Where a loop's connections read the heads of answers, one at a time. */
+/** Per-loop scratch space for parsing one response head at a time. */
 final class HeadScratch {
-    /** Bytes of the longest head that is read. */
+    /** The maximum head size in bytes. */
     static final int MAX_LENGTH = 65536;
 
-    /** Where a status line has said its status. */
+    /** The offset after the status code in a status line. */
     private static final int STATUS_END = 12;
 
     final byte[] bytes = new byte[MAX_LENGTH];
     final ParsedResponse head = new ParsedResponse();
-    /** Heads of HTTP/2 on their way to being lines, and those lines. */
+    /** Converts HTTP/2 headers to lines. */
     final FieldsReader reader = new FieldsReader();
 
     final HeadBytes lines = new HeadBytes();
     final FieldsWriter writer = new FieldsWriter();
 
-    /** Reads the head that came last over HTTP/2; false: it is none. */
+    /** Parses the latest HTTP/2 head; returns false if it is malformed. */
     boolean readFields() {
         return reader.answer(lines) && head.parse(lines.bytes(), lines.length()) > 0;
     }
 
     /**
-     * The same as an answer of HTTP/1.1 that opens a WebSocket: 101, and the proof that HTTP/2 has no need of.
+     * Parses it as an HTTP/1.1 WebSocket response: status 101 and the accept key that HTTP/2 omits.
      *
-     * @param proof for {@code Sec-WebSocket-Accept}
+     * @param proof the {@code Sec-WebSocket-Accept} value
      */
     boolean readUpgrade(byte[] proof) {
         HeadBytes upgrade = new HeadBytes()

@@ -4,10 +4,7 @@ import io.weir.node.dataplane.loop.LoopTimer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One loop's connections to one endpoint that carry one exchange at a time, and none now. The one used last is used first,
- * so that those not needed grow old. Only on its loop.
- */
+/** One loop's idle HTTP/1.1 connections to one endpoint. LIFO, so that surplus ones expire. Confined to its loop. */
 final class IdleConnections {
     private static final long CLOSING_NANOS = 2_000_000_000L;
 
@@ -18,7 +15,7 @@ final class IdleConnections {
         this.timer = timer;
     }
 
-    /** Null: there is none that is still open. */
+    /** Null if none is still open. */
     @Nullable
     UpstreamConnection take() {
         UpstreamConnection connection = idle.pollLast();
@@ -31,7 +28,7 @@ final class IdleConnections {
         return connection;
     }
 
-    /** @param nanos how long it may wait to be taken */
+    /** @param nanos the idle timeout */
     void add(UpstreamConnection connection, long nanos) {
         idle.addLast(connection);
         timer.set(connection.idle(), System.nanoTime() + nanos);
@@ -54,7 +51,7 @@ final class IdleConnections {
         return oldest != null;
     }
 
-    /** It does nothing more but send what is left: bounded. */
+    /** Limits the time a closing connection may take to flush. */
     void closesSoon(UpstreamConnection connection) {
         timer.set(connection.idle(), System.nanoTime() + CLOSING_NANOS);
     }

@@ -20,8 +20,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection on its way to being open where HTTP/2 may be spoken: TCP, then TLS, which agrees upon what is spoken, then
- * the endpoint's settings; all within the time that connecting may take. Only on its loop.
+ * Opens a connection that may use HTTP/2: TCP, TLS with ALPN, then the endpoint's SETTINGS, all within the connect
+ * timeout. Confined to its loop.
  */
 final class Negotiation extends ChannelInboundHandlerAdapter {
     private final EndpointPool pool;
@@ -41,7 +41,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     private @Nullable Channel channel;
     private @Nullable Throwable refusal;
 
-    /** @param context the trust and the certificate that it is made with; null in plain text */
+    /** @param context null for plaintext */
     Negotiation(EndpointPool pool, Loop loop, HeadScratch scratch, EndpointTerms terms, @Nullable SslContext context) {
         this.pool = pool;
         this.loop = loop;
@@ -51,7 +51,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
         this.deadline = System.nanoTime() + terms.connectMillis() * 1_000_000L;
     }
 
-    /** The pool is told, once, how it ended. */
+    /** Reports the outcome to the pool exactly once. */
     void begin() {
         ChannelFuture connecting = new Bootstrap()
                 .group(loop.events())
@@ -122,7 +122,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** From here on it is HTTP/2; the connection tells the pool when the endpoint has said its settings. */
+    /** Switches to HTTP/2. The connection notifies the pool when the endpoint's SETTINGS arrive. */
     private void share(ChannelHandlerContext own) {
         loop.timer().remove(clock);
         SharedConnection connection = new SharedConnection(pool, loop, scratch, context != null);

@@ -10,10 +10,7 @@ import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 
-/**
- * A connection on its way to being open: TCP, then TLS where the endpoint speaks it, both within the time that connecting
- * may take. Only on its loop.
- */
+/** Opens an HTTP/1.1 connection: TCP, then TLS if configured, both within the connect timeout. Confined to its loop. */
 final class Opening {
     private final EndpointPool pool;
     private final Loop loop;
@@ -30,7 +27,7 @@ final class Opening {
         this.deadline = System.nanoTime() + millis * 1_000_000L;
     }
 
-    /** The pool is told, once, how it ended. */
+    /** Reports the outcome to the pool exactly once. */
     static void begin(EndpointPool pool, Loop loop, EndpointTerms terms, UpstreamConnection connection, Wait wait) {
         Opening opening = new Opening(pool, loop, connection, wait, terms.connectMillis());
         ChannelFuture connecting = new Bootstrap()

@@ -24,7 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One probe of one endpoint over a connection of its own (the {@code Probes} port). Only on its loop. */
+/** One health probe over a dedicated connection (the {@code Probes} port). Confined to its loop. */
 public final class Prober extends ChannelInboundHandlerAdapter {
     private static final int MAX_HEAD_LENGTH = 16 * 1024;
     private static final String NAME = "prober";
@@ -90,7 +90,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** A probe trusts whom traffic trusts, and shows what traffic shows. */
+    /** Probes use the same trust store and client certificate as traffic. */
     private void secure(Channel created) {
         EndpointTls tls = (EndpointTls) endpoint.tls();
         SslContext context = tls == null ? null : tls.current();

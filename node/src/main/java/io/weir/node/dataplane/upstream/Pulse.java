@@ -1,20 +1,17 @@
 package io.weir.node.dataplane.upstream;
 
-/**
- * Whether the endpoint at the other end of a {@link SharedConnection} is still there, and whether the connection is still
- * needed. Time comes in; what is to be done comes out. One connection; one thread.
- */
+/** Keep-alive and idle decisions for one {@link SharedConnection}. Takes the time and returns an action. Single-threaded. */
 final class Pulse {
-    /** So long nothing may be heard while exchanges are under way before the endpoint is asked. */
+    /** Silence on a busy connection before a ping is sent. */
     static final long QUIET_NANOS = 20_000_000_000L;
 
-    /** While it only says that it is there: gRPC's servers take it ill to be asked more often than every five minutes. */
+    /** The ping interval while only ping acks arrive. gRPC servers reject pings less than five minutes apart. */
     static final long STILL_NANOS = 305_000_000_000L;
 
-    /** For its answer. */
+    /** Timeout for the ping ack. */
     static final long ANSWER_NANOS = 10_000_000_000L;
 
-    /** An exchange given up before anything was heard for so long makes the connection suspect. */
+    /** An exchange abandoned after this much silence makes the connection suspect. */
     static final long SUSPECT_NANOS = 1_000_000_000L;
 
     private boolean busy;
@@ -25,14 +22,13 @@ final class Pulse {
     private long newsAt;
     private long since;
 
-    /** What is to be done now. */
     enum Beat {
         WAIT,
-        /** Ask whether it is there. */
+        /** Send a ping. */
         ASK,
-        /** It is not needed any more. */
+        /** Close the idle connection. */
         LEAVE,
-        /** Nobody is there. */
+        /** The ping timed out. */
         DEAD
     }
 
@@ -42,7 +38,7 @@ final class Pulse {
         since = now;
     }
 
-    /** The first exchange after a while. */
+    /** Called when an idle connection gets an exchange. */
     void busy(long now) {
         busy = true;
         since = now;
@@ -54,7 +50,7 @@ final class Pulse {
         since = now;
     }
 
-    /** Something has come; whether that ends a suspicion. */
+    /** Records received data. Returns whether the connection stops being suspect. */
     boolean heard(long now) {
         boolean relieved = suspect;
         heardAt = now;
@@ -63,17 +59,17 @@ final class Pulse {
         return relieved;
     }
 
-    /** More than the answer to a question. */
+    /** Records data other than a ping ack. */
     void heardNews() {
         newsAt = heardAt;
     }
 
-    /** Nothing more should be put on it until something is heard. */
+    /** Whether to withhold new exchanges until data arrives. */
     boolean isSuspect() {
         return suspect;
     }
 
-    /** An exchange was given up that was sent at that time; whether to ask now. */
+    /** Records an abandoned exchange sent at {@code sentAt}. Returns whether to ping now. */
     boolean suspects(long sentAt, long now) {
         if (heardAt - sentAt >= 0 || now - sentAt <= SUSPECT_NANOS) {
             return false;
@@ -83,7 +79,7 @@ final class Pulse {
         return first;
     }
 
-    /** It has been asked. */
+    /** Records a sent ping. */
     void asked(long now) {
         if (!asked) {
             asked = true;
@@ -91,7 +87,7 @@ final class Pulse {
         }
     }
 
-    /** When to look again. */
+    /** The time of the next check. */
     long next(long idleNanos) {
         if (asked) {
             return askedAt + ANSWER_NANOS;

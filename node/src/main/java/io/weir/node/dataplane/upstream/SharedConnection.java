@@ -9,23 +9,20 @@ import io.weir.node.decide.protect.Pace;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A connection to an endpoint that carries many exchanges at once (HTTP/2), as its pool sees it: how many, how many more,
- * and whether the endpoint is still there. Only on its loop.
- */
+/** A pooled HTTP/2 upstream connection: tracks open streams, capacity and liveness. Confined to its loop. */
 final class SharedConnection {
     private static final long CLOSING_SECONDS = 2;
 
-    /** Ids are not used again: a connection that comes this far is replaced. */
+    /** Stream ids are not reused, so the connection is replaced at this id. */
     private static final int LAST_ID = Integer.MAX_VALUE - 1024;
 
     /**
-     * So many exchanges may be given up on it, and so many a second in the long run: endpoints take more for an attack
-     * (CVE-2023-44487), although it was many clients that went away. Then another connection takes its place.
+     * The rate and burst of stream resets before the connection is replaced. Endpoints treat more as an attack
+     * (CVE-2023-44487), even if many separate clients disconnected.
      */
     private static final Pace RESETS = Pace.of(20, 100);
 
-    /** So many answers make up for one that was given up. */
+    /** Completed responses that offset one reset. */
     private static final int ANSWERED = 4;
 
     private final EndpointPool pool;
@@ -70,7 +67,7 @@ final class SharedConnection {
         return frames.connection();
     }
 
-    /** Whether it takes another exchange now. */
+    /** Whether it can accept another exchange now. */
     boolean hasRoom() {
         return settled
                 && !closed
@@ -79,12 +76,12 @@ final class SharedConnection {
                 && streams < connection().local().maxActiveStreams();
     }
 
-    /** So many exchanges at once as the endpoint allows. */
+    /** The endpoint's concurrent stream limit. */
     int most() {
         return connection().local().maxActiveStreams();
     }
 
-    /** Whether the endpoint lets nothing in for the time being. */
+    /** Whether the endpoint currently allows no streams. */
     boolean isShut() {
         return settled && !closed && !retiring && most() == 0;
     }
@@ -93,7 +90,7 @@ final class SharedConnection {
         return streams == 0;
     }
 
-    /** A place for one exchange; only where there {@link #hasRoom}. */
+    /** Reserves a stream; requires {@link #hasRoom}. */
     SharedStream take() {
         SharedStream taken = new SharedStream(this, used && streams == 0);
         if (streams++ == 0) {
@@ -104,7 +101,7 @@ final class SharedConnection {
         return taken;
     }
 
-    /** Null: there is none, and the exchange will be told so. */
+    /** Returns null on failure, of which the exchange is notified. */
     @Nullable
     Http2Stream open(SharedStream exchange) {
         int id = nextId;
@@ -120,17 +117,17 @@ final class SharedConnection {
         }
     }
 
-    /** Whether the endpoint takes WebSockets (RFC 8441). */
+    /** Whether the endpoint supports WebSockets (RFC 8441). */
     boolean takesTunnels() {
         return tunnels;
     }
 
-    /** After the time that the end of a tunnel may take. */
+    /** Runs the action after the tunnel closing timeout. */
     void later(Runnable action) {
         loop.events().schedule(action, CLOSING_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** One exchange has no stream any more. */
+    /** Called when a stream ends. */
     void ended() {
         streams--;
         if (closed) {
@@ -147,11 +144,11 @@ final class SharedConnection {
         pool.roomAgain(this);
     }
 
-    /** An exchange was given up before its answer was complete. */
+    /** Called when an exchange is abandoned before its response is complete. */
     void abandoned(long sentAt) {
         long now = System.nanoTime();
         if (!closed && pulse.suspects(sentAt, now)) {
-            ask(now); // if it is dead, others should not find out one by one
+            ask(now); // detect a dead connection once for all streams
         }
         boolean calm = RESETS.admits(resets, now);
         resets = RESETS.after(resets, now);
@@ -160,19 +157,19 @@ final class SharedConnection {
         }
     }
 
-    /** An exchange has had its whole answer. */
+    /** Credits a completed response. */
     void answered() {
         resets -= RESETS.intervalNanos() / ANSWERED;
     }
 
-    /** Something has come. */
+    /** Records received data. */
     void heard() {
         if (pulse.heard(System.nanoTime())) {
             pool.roomAgain(this);
         }
     }
 
-    /** More than the answer to a ping. */
+    /** Records data other than a ping ack. */
     void heardNews() {
         pulse.heardNews();
     }
@@ -202,9 +199,9 @@ final class SharedConnection {
     }
 
     /**
-     * The endpoint has said how many exchanges it bears, for the first time or anew.
+     * Applies the endpoint's initial or updated SETTINGS.
      *
-     * @param takesTunnels null: nothing was said about it
+     * @param takesTunnels null if the setting is absent
      */
     void onSettings(@Nullable Boolean takesTunnels) {
         tunnels = takesTunnels == null ? tunnels : takesTunnels;
@@ -217,17 +214,17 @@ final class SharedConnection {
         }
     }
 
-    /** Whether the endpoint has said anything yet that is HTTP/2. */
+    /** Whether the endpoint's first SETTINGS have arrived. */
     boolean isSettled() {
         return settled;
     }
 
-    /** Whether the settings did not come in the time that connecting may take. */
+    /** Whether the SETTINGS missed the connect timeout. */
     boolean isLate() {
         return late;
     }
 
-    /** The endpoint takes no further exchanges; it has not seen those above {@code last}, and will not. */
+    /** The endpoint accepts no new streams and will not process those above {@code last}. */
     void onGoAway(int last) {
         lastSeen = last;
         retire();
@@ -237,7 +234,7 @@ final class SharedConnection {
         return id > lastSeen;
     }
 
-    /** Takes no further exchange, and closes when there is none left. */
+    /** Stops accepting exchanges and closes after the last one. */
     void retire() {
         retiring = true;
         pool.retired(this);
@@ -246,7 +243,7 @@ final class SharedConnection {
         }
     }
 
-    /** The endpoint has broken the rules of HTTP/2. */
+    /** Records an HTTP/2 protocol violation by the endpoint. */
     void onBroken() {
         broken = true;
         retiring = true;
@@ -257,7 +254,7 @@ final class SharedConnection {
         return broken;
     }
 
-    /** Says goodbye; only when it carries nothing. */
+    /** Closes gracefully; call only when idle. */
     void close() {
         if (!closed && !leaving) {
             leaving = true;
@@ -265,7 +262,7 @@ final class SharedConnection {
         }
     }
 
-    /** It is closed; what it carries is told so next. */
+    /** Called on close, before the streams are notified. */
     void onClosed(@Nullable Throwable refusal) {
         if (!closed) {
             closed = true;

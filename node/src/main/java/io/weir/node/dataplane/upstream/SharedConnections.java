@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One loop's connections to one endpoint that carry many exchanges each, and who waits for one that is being opened. The
- * oldest with room is used first, so that there are few. Only on its loop.
+ * One loop's HTTP/2 connections to one endpoint, and the requests waiting for one to open. The oldest with capacity is
+ * used first, to keep their number low. Confined to its loop.
  */
 final class SharedConnections {
-    /** Where it is not known yet how many exchanges a connection bears: what RFC 9113 §6.5.2 recommends at least. */
+    /** The assumed stream limit until it is known: the minimum recommended by RFC 9113 §6.5.2. */
     private static final int USUAL_ROOM = 100;
 
     private final List<SharedConnection> open = new ArrayList<>(2);
@@ -32,7 +32,7 @@ final class SharedConnections {
         return null;
     }
 
-    /** Whether the endpoint lets nothing in for the time being, so that another connection is of no use. */
+    /** Whether the endpoint currently allows no streams, so that another connection would not help. */
     boolean isShut() {
         for (int i = 0; i < open.size(); i++) {
             if (open.get(i).isShut()) {
@@ -42,7 +42,7 @@ final class SharedConnections {
         return false;
     }
 
-    /** Whether those that are being opened will have room for one more. */
+    /** Whether the connections being opened will have capacity for another request. */
     boolean willHaveRoom() {
         return arriving.size() < (long) openings * room;
     }
@@ -59,7 +59,7 @@ final class SharedConnections {
         openings++;
     }
 
-    /** An opening has ended; who has waited for any is to be asked for again. */
+    /** Ends a connection attempt and returns all waiters, to be dispatched again. */
     List<Wait> openingEnded() {
         openings--;
         List<Wait> waits = new ArrayList<>(arriving);
@@ -72,7 +72,6 @@ final class SharedConnections {
         room = Math.max(1, connection.most());
     }
 
-    /** It takes no further exchange. */
     void remove(SharedConnection connection) {
         open.remove(connection);
     }
@@ -85,12 +84,11 @@ final class SharedConnections {
         }
     }
 
-    /** None of them takes a further exchange. */
     void retireAll() {
         List.copyOf(open).forEach(SharedConnection::retire);
     }
 
-    /** The oldest makes place for one of another loop. */
+    /** Retires the oldest connection to free a slot for another loop. */
     void retireOldest() {
         if (!open.isEmpty()) {
             open.get(0).retire();

@@ -17,9 +17,9 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
 import org.jspecify.annotations.Nullable;
 
-/** One exchange on a {@link SharedConnection}. Only on its loop. */
+/** One exchange on a {@link SharedConnection}. Confined to its loop. */
 final class SharedStream implements UpstreamStream {
-    /** Bytes of a request that may wait for the endpoint's window, or for the connection, before no more is taken. */
+    /** Request bytes that may queue behind flow control or the connection before backpressure applies. */
     static final int MAX_QUEUED = 32 * 1024;
 
     private final SharedConnection connection;
@@ -42,7 +42,7 @@ final class SharedStream implements UpstreamStream {
     private int held;
     private int queued;
 
-    /** @param onUsed whether the connection has lain idle before: it may be dead already */
+    /** @param onUsed whether the connection was idle before, and so may be stale */
     SharedStream(SharedConnection connection, boolean onUsed) {
         this.connection = connection;
         this.onUsed = onUsed;
@@ -70,7 +70,7 @@ final class SharedStream implements UpstreamStream {
             accept = WebSocketHandshake.accept(request);
             return true;
         }
-        leave(); // nothing was begun
+        leave(); // no stream was opened
         sink = null;
         return false;
     }
@@ -190,7 +190,7 @@ final class SharedStream implements UpstreamStream {
         }
     }
 
-    /** A head or trailers of the answer. */
+    /** Receives the response head or trailers. */
     void onFields(HeadScratch scratch, boolean ended) {
         AnswerSink whose = sink;
         if (whose == null) {
@@ -249,7 +249,7 @@ final class SharedStream implements UpstreamStream {
         }
     }
 
-    /** @param lines null: they are none */
+    /** @param lines null if invalid */
     private void takeTrailers(byte @Nullable [] lines, AnswerSink whose) {
         if (lines != null && !bodiless) {
             body.endsAfter(0, lines);
@@ -266,10 +266,10 @@ final class SharedStream implements UpstreamStream {
     }
 
     /**
-     * Data of the answer.
+     * Receives response data.
      *
-     * @param padding bytes that count as data for the window
-     * @return bytes of the window to be given back at once
+     * @param padding counts toward flow control
+     * @return bytes to return to the window at once
      */
     int onData(ByteBuf data, int padding, boolean ended) {
         int all = data.readableBytes() + padding;
@@ -317,7 +317,7 @@ final class SharedStream implements UpstreamStream {
         return !body.bad();
     }
 
-    /** The answer is complete; what is left of the request is of no use (RFC 9113 §8.1). */
+    /** The response is complete, so the rest of the request is not needed (RFC 9113 §8.1). */
     private void finish() {
         sink = null;
         connection.answered();
@@ -336,12 +336,11 @@ final class SharedStream implements UpstreamStream {
         reason = error == Http2Error.REFUSED_STREAM.code() ? Failure.REFUSED : Failure.RESET;
     }
 
-    /** Something is wrong with this stream alone, which is reset next. */
+    /** Handles a stream error; the stream is reset next. */
     void onFault(Failure failure) {
         fail(failure);
     }
 
-    /** Nothing comes any more. */
     void onClosed() {
         leave();
         Http2Stream known = stream;

@@ -22,22 +22,22 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 
 /**
- * What of Netty's HTTP/2 one {@link SharedConnection} is put together from.
+ * The Netty HTTP/2 components of one {@link SharedConnection}.
  *
- * @param budget of frames that bring nothing
+ * @param budget limits overhead frames
  */
 record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, FrameBudget budget) {
-    /** What an endpoint may send of one answer before the client has taken it: the memory that a slow one costs. */
+    /** Response bytes that an endpoint may send ahead of the client: the memory cost of a slow client. */
     static final int STREAM_WINDOW = 128 * 1024;
 
-    /** And of all together before this side has read it, which it always does. */
+    /** The window for all streams together, which the gateway always refills. */
     static final int CONNECTION_WINDOW = 16 * 1024 * 1024;
 
     private static final int MAX_SMALL_CONTINUATIONS = 16;
 
     static SharedWire of(HeadScratch scratch) {
         DefaultHttp2Connection connection = new DefaultHttp2Connection(false, 0);
-        // One that is not read holds its own window, not that of all.
+        // A stalled stream blocks only its own window, not the connection's.
         connection
                 .local()
                 .flowController(new DefaultHttp2LocalFlowController(
@@ -69,7 +69,7 @@ record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder
             super(connection, new UniformStreamByteDistributor(connection));
         }
 
-        /** RFC 9113 §6.9.2: one exchange's window that becomes too large by them ends all. */
+        /** RFC 9113 §6.9.2: SETTINGS that overflow a stream window are a connection error. */
         @Override
         public void initialWindowSize(int size) throws Http2Exception {
             try {
@@ -80,7 +80,7 @@ record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder
         }
     }
 
-    /** What is sent brings frames that bring nothing themselves, such as window updates. */
+    /** Credits the budget for sent frames, which cause overhead frames such as window updates. */
     private static final class EarningWriter extends DefaultHttp2FrameWriter {
         private final FrameBudget budget;
 
@@ -109,7 +109,7 @@ record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder
         }
     }
 
-    /** RFC 7541 §7.1.3: not kept in a table that the requests of all clients share; nor what is another each time. */
+    /** RFC 7541 §7.1.3: secrets are not indexed in a table shared by all clients. Nor are unique values. */
     private static boolean isSecret(CharSequence name) {
         return switch (name.length()) {
             case 6 -> "cookie".contentEquals(name);

@@ -22,8 +22,8 @@ import io.weir.protocol.http.ParsedRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to an endpoint: carries one exchange at a time, then waits in its pool. What comes on it is read by {@link
- * AnswerIn}. Only on its loop.
+ * A pooled HTTP/1.1 upstream connection with one exchange at a time. {@link AnswerIn} reads its responses. Confined to
+ * its loop.
  */
 public final class UpstreamConnection extends ChannelInboundHandlerAdapter implements UpstreamStream {
     private final EndpointPool pool;
@@ -45,7 +45,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     private boolean refused;
     private boolean inputEnded;
 
-    /** @param tls and {@code context}: null in plain text */
+    /** @param tls null for plaintext, as is {@code context} */
     UpstreamConnection(
             EndpointPool pool, HeadScratch scratch, @Nullable EndpointTls tls, @Nullable SslContext context) {
         this.pool = pool;
@@ -54,7 +54,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         this.context = context;
     }
 
-    /** On a connection that was secured, and then found to speak HTTP/1.1. */
+    /** For an established TLS connection that negotiated HTTP/1.1. */
     UpstreamConnection(EndpointPool pool, HeadScratch scratch, SslHandler ssl, @Nullable SslContext context) {
         this(pool, scratch, (EndpointTls) null, context);
         this.ssl = ssl;
@@ -73,7 +73,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         return ssl;
     }
 
-    /** The trust and the certificate that it was made with; null in plain text. */
+    /** The TLS context it was opened with; null for plaintext. */
     @Nullable
     SslContext madeWith() {
         return context;
@@ -125,7 +125,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         send(lines.toBuffer(allocator(), 0), ended);
     }
 
-    /** With the end of the request the connection can be used again after the answer. */
+    /** The connection is reusable only if the whole request has been sent. */
     @Override
     public void send(ByteBuf part, boolean ended) {
         requestSent = ended;
@@ -178,7 +178,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     public void abandon() {
         answer.leave();
         if (answer.isTunnel()) {
-            channel().config().setOption(ChannelOption.SO_LINGER, 0); // a reset goes on as a reset
+            channel().config().setOption(ChannelOption.SO_LINGER, 0); // propagate the reset
         }
         close();
     }
@@ -193,8 +193,8 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     }
 
     /**
-     * Reading is switched off first: a connection that is closed as soon as it is open would begin to read after that, and
-     * with io_uring what is being read from is not closed before something has come.
+     * Disables reading first. A connection closed right after opening would otherwise start a read, and with io_uring a
+     * pending read keeps the socket open until data arrives.
      */
     void close() {
         Channel known = channel();
@@ -207,7 +207,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         answer.read((ByteBuf) message);
     }
 
-    /** A side may end before the other; over TLS the end of one is the end of both. */
+    /** Enables half-close. Over TLS, closing one direction closes both. */
     void becomesTunnel() {
         requestSent = false;
         if (ssl == null && channel().config() instanceof DuplexChannelConfig duplex) {
@@ -215,7 +215,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         }
     }
 
-    /** The exchange is over; {@code keeps}: the endpoint takes another. */
+    /** Ends the exchange; {@code keeps} if the endpoint allows reuse. */
     void answered(boolean keeps) {
         used = true;
         if (keeps && requestSent && isOpen()) {
@@ -231,7 +231,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         if (endedInOrder) {
             answer.endTunnel();
         }
-        AnswerSink whose = answer.end(); // none, where that was the end of both directions
+        AnswerSink whose = answer.end(); // null if both directions have ended
         pool.closed(this);
         if (whose == null) {
             return;
@@ -243,7 +243,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         }
     }
 
-    /** The end of TLS: nothing comes after it, and without it an answer that ends with its connection is cut off. */
+    /** Handles close_notify. Without it, a close-delimited response counts as truncated. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslCloseCompletionEvent end) {

@@ -7,14 +7,14 @@ import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** One loop's connections to all endpoints. Only on that loop. */
+/** One loop's connection pools for all endpoints. Confined to that loop. */
 public final class UpstreamPools {
     private final Loop loop;
     private final Gates gates;
     private final HeadScratch scratch = new HeadScratch();
     private @Nullable EndpointPool[] bySlot = new EndpointPool[0];
 
-    /** What all loops share: how many connections each endpoint has. Thread-safe. */
+    /** Per-endpoint connection counts, shared by all loops. Thread-safe. */
     public static final class Gates {
         private final ConcurrentHashMap<Integer, ConnectionGate> bySlot = new ConcurrentHashMap<>();
 
@@ -28,36 +28,32 @@ public final class UpstreamPools {
         this.gates = gates;
     }
 
-    /** Hands a connection to {@code taker}, now or later, or says why there is none. */
+    /** Passes a connection or a failure to {@code taker}, now or later. */
     public void acquire(UpstreamPlan upstream, EndpointPlan endpoint, ConnectionTaker taker, long ticket) {
         pool(endpoint.status().slot()).acquire(upstream, endpoint, taker, ticket);
     }
 
-    /** {@code taker} no longer waits for a connection to {@code endpoint}; whether it waited for a free one. */
+    /** Cancels the request of {@code taker}. Returns whether it was queued behind the connection limit. */
     public boolean forget(EndpointPlan endpoint, ConnectionTaker taker, long ticket) {
         return pool(endpoint.status().slot()).forget(taker, ticket);
     }
 
-    /**
-     * Counts in a connection to {@code endpoint} that is in no pool, if it may have one more. {@link #closed} when it is
-     * closed.
-     */
+    /** Reserves a slot for an unpooled connection if the limit allows. Release it with {@link #closed}. */
     public boolean tryOpen(UpstreamPlan upstream, EndpointPlan endpoint) {
         return gates.of(endpoint.status().slot())
                 .tryOpen(upstream.model().limits().connections());
     }
 
-    /** What {@link #tryOpen} has counted in is gone. */
+    /** Releases a slot reserved by {@link #tryOpen}. */
     public void closed(EndpointPlan endpoint) {
         gates.of(endpoint.status().slot()).closed();
     }
 
-    /** Where it is told how TLS with {@code endpoint} goes. */
+    /** The handshake reporter for {@code endpoint}. */
     public Handshakes handshakes(EndpointPlan endpoint) {
         return pool(endpoint.status().slot()).handshakes();
     }
 
-    /** Closes the connections that carry nothing now. */
     public void closeIdle() {
         for (EndpointPool pool : bySlot) {
             if (pool != null) {

@@ -6,44 +6,44 @@ import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.ParsedRequest;
 
 /**
- * The backend's side of one attempt of an exchange, as its wire has it. Heads are given as lines of HTTP/1.1, whatever the
- * wire makes of them. Only on the exchange's loop.
+ * The protocol-specific upstream side of one attempt. Heads are passed as HTTP/1.1 lines on every protocol. Confined to
+ * the exchange's loop.
  */
 public interface UpstreamStream {
-    /** Whether a body's end is told beside its data; else data without a known length has to be put into chunks. */
+    /** Whether the protocol signals the end of a body. If not, a body of unknown length must be chunked. */
     boolean framesBodies();
 
-    /** Whether its connection has carried an exchange before: then it may have been closed at the other end meanwhile. */
+    /** Whether the connection is reused, and so may have been closed by the peer. */
     boolean isUsed();
 
-    /** Begins; the answer to HEAD has no body. */
+    /** Starts the exchange. A response to HEAD has no body. */
     void begin(AnswerSink sink, boolean isHead);
 
     /**
-     * The head that is sent next asks for a tunnel: the answer is told as HTTP/1.1 has it, with 101. False: the endpoint has
-     * none, and nothing may be sent.
+     * Marks the next head as a tunnel request, whose acceptance is reported as an HTTP/1.1 101. Returns false if the
+     * endpoint does not support tunnels; nothing may then be sent.
      */
     boolean asksForTunnel(ParsedRequest request);
 
     /** {@code ended}: the request has no body. */
     void sendHead(HeadBytes lines, boolean ended);
 
-    /** A part of the body, or nothing but its end; takes the buffer over. */
+    /** Sends a body part, which may be empty to signal the end. Takes ownership of the buffer. */
     void send(ByteBuf part, boolean ended);
 
-    /** The end of the body with lines of trailers, each with CR LF; only where {@link #framesBodies}. */
+    /** Ends the body with CRLF-terminated trailer lines; requires {@link #framesBodies}. */
     void sendTrailers(byte[] lines);
 
-    /** Whether it takes more of the request; when it does again the sink is told. */
+    /** Whether more request data can be written. The sink is notified when it can again. */
     boolean isWritable();
 
-    /** Stops or goes on reading the answer. */
+    /** Pauses or resumes reading the response. */
     void setReading(boolean reading);
 
-    /** Ends the exchange before its answer is complete. */
+    /** Ends the exchange before its response is complete. */
     void abandon();
 
-    /** Ends a tunnel: what was sent still goes out, what comes is thrown away. */
+    /** Ends a tunnel: pending output is flushed and further input discarded. */
     void endTunnel();
 
     ByteBufAllocator allocator();

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits, on one loop, for room on a connection to one endpoint, in order. A line without any connection of its own loop
- * starves: the others have them all, and no exchange that ends here will make room. Only on its loop.
+ * One loop's FIFO queue of requests for a connection to one endpoint. It starves if other loops hold all connections,
+ * since no local exchange can then free one. Confined to its loop.
  */
 final class WaitingLine {
     private final ConnectionGate gate;
@@ -17,10 +17,10 @@ final class WaitingLine {
     }
 
     /**
-     * False: too many wait.
+     * Enqueues the request; returns false if the queue is full.
      *
-     * @param most on all loops
-     * @param alone whether its loop has no connection
+     * @param most the limit across all loops
+     * @param alone whether this loop has no connection
      */
     boolean join(Wait wait, int most, boolean alone) {
         if (!gate.tryWait(most)) {
@@ -36,7 +36,7 @@ final class WaitingLine {
         return waiting.isEmpty();
     }
 
-    /** The first that still wants a connection; null when nobody does. */
+    /** The first request that has not been abandoned, or null. */
     @Nullable
     Wait next() {
         Wait next = waiting.pollFirst();
@@ -60,12 +60,12 @@ final class WaitingLine {
         return waited;
     }
 
-    /** Its loop has a connection, or will have. */
+    /** Called when this loop has or is opening a connection. */
     void isServed() {
         starve(false);
     }
 
-    /** A connection of its loop is gone; {@code alone}: the last one. */
+    /** Called when this loop loses a connection; {@code alone} if it was the last. */
     void lost(boolean alone) {
         starve(starving || alone && !waiting.isEmpty());
     }
@@ -77,7 +77,7 @@ final class WaitingLine {
         }
     }
 
-    /** Whether one on another loop starves, to which something should be given. */
+    /** Whether another loop is starving and should be given a slot. */
     boolean othersStarve() {
         return !starving && gate.someStarve();
     }

@@ -1,6 +1,6 @@
 /**
- * Connections to endpoints: pools per loop, probes. Open {@link EndpointPool} first, then {@link UpstreamConnection} for
- * HTTP/1.1, {@link SharedConnection} for HTTP/2.
+ * Upstream connections: per-loop pools and probes. Start with {@link EndpointPool}, then {@link UpstreamConnection} for
+ * HTTP/1.1 and {@link SharedConnection} for HTTP/2.
  */
 @NullMarked
 package io.weir.node.dataplane.upstream;

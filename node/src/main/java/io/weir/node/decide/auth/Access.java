@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A condition of an {@link AccessRule}, ready to be asked. Immutable, thread-safe. */
+/** A compiled condition of an {@link AccessRule}. Immutable. */
 interface Access {
     Truth ask(Subject subject);
 
     /**
-     * All scopes with which it would hold, everything else being as it is (RFC 6750 §3.1); none: the scopes do not matter;
-     * empty: no scope would help. Only for somebody who is refused.
+     * For a denied caller, the scopes that would satisfy the condition, all else unchanged (RFC 6750 §3.1). An empty
+     * set means that scopes do not matter; an empty optional, that none would help.
      */
     default Optional<Set<String>> scopes(Subject subject) {
         return ask(subject) == Truth.YES ? Optional.of(Set.of()) : Optional.empty();
@@ -38,7 +38,7 @@ interface Access {
         return ofCaller(rule);
     }
 
-    /** Of a caller who is not known nothing can be said. */
+    /** Conditions on an unidentified caller evaluate to unknown. */
     private static Access ofCaller(AccessRule rule) {
         if (rule instanceof AccessRule.Authenticated) {
             return subject -> subject.isAuthenticated() ? Truth.YES : Truth.UNKNOWN;

@@ -3,7 +3,7 @@ package io.weir.node.decide.auth;
 import io.weir.config.model.AccessRule;
 import java.util.Set;
 
-/** Whether an access rule lets a request pass, and if not, whether scopes are all that is missing. Immutable, thread-safe. */
+/** Evaluates an access rule and determines whether a denial is due only to missing scopes. Immutable. */
 public final class AccessDecision {
     private final Access access;
 
@@ -11,12 +11,12 @@ public final class AccessDecision {
         access = Access.of(rule);
     }
 
-    /** Only {@link Truth#YES} lets pass. {@link Truth#UNKNOWN}: more about the caller might. */
+    /** Only {@link Truth#YES} allows the request. {@link Truth#UNKNOWN}: more information about the caller might. */
     public Truth decide(Subject subject) {
         return access.ask(subject);
     }
 
-    /** Of somebody who is refused: all scopes with which it would be otherwise (RFC 6750 §3.1); empty: none would help. */
+    /** The scopes that would admit a denied caller (RFC 6750 §3.1); empty if none would help. */
     public Set<String> neededScopes(Subject subject) {
         return access.scopes(subject).orElse(Set.of());
     }

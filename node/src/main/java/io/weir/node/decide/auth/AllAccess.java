@@ -4,7 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Everything must hold; nothing at all lets nobody pass. */
+/** All conditions must hold. An empty list denies. */
 final class AllAccess implements Access {
     private final Access[] items;
 

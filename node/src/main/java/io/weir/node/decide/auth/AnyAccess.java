@@ -3,7 +3,7 @@ package io.weir.node.decide.auth;
 import java.util.Optional;
 import java.util.Set;
 
-/** One of them is enough. */
+/** At least one condition must hold. */
 final class AnyAccess implements Access {
     private final Access[] items;
 
@@ -23,7 +23,7 @@ final class AnyAccess implements Access {
         return truth;
     }
 
-    /** Of the alternatives the one for which the fewest scopes have to be added. */
+    /** Picks the alternative that needs the fewest additional scopes. */
     @Override
     public Optional<Set<String>> scopes(Subject subject) {
         Optional<Set<String>> best = Optional.empty();

@@ -8,15 +8,15 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code Authorization: Basic} carries (RFC 7617 §2).
+ * Parsed {@code Authorization: Basic} credentials (RFC 7617 §2).
  *
- * @param password UTF-8 as it was sent; the reader may overwrite it
+ * @param password UTF-8 as sent; the caller may overwrite it
  */
 public record BasicCredentials(String username, byte[] password) {
     private static final int MAX_NAME_LENGTH = 400;
     private static final int MAX_FIELD_LENGTH = (MAX_NAME_LENGTH + 1 + Passwords.MAX_LENGTH) * 4 / 3 + 4;
 
-    /** Null for what is malformed, or longer than anything that is accepted. */
+    /** Null if malformed or too long. */
     public static @Nullable BasicCredentials parse(byte[] buffer, int start, int end) {
         if (end - start > MAX_FIELD_LENGTH) {
             return null;

@@ -10,8 +10,8 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client certificate whose names match all patterns that are there. Of no certificate, or of one whose names cannot be
- * read, nothing is known. A certificate is read once, not for each request of its connection.
+ * Requires a client certificate that matches all configured patterns. Unknown if it is missing or its names are
+ * unreadable. The result is cached per certificate.
  */
 final class CertificateAccess implements Access {
     private static final int MAX_REMEMBERED = 10_000;

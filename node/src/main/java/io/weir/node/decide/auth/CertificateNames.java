@@ -15,7 +15,7 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** What a client's certificate may be known by, in a form in which equal names have equal texts. */
+/** Extracts and normalizes the names in a client certificate, for comparison. */
 public final class CertificateNames {
     /** Kinds of subject alternative names (RFC 5280 §4.2.1.6). */
     private static final int EMAIL = 1;
@@ -24,12 +24,12 @@ public final class CertificateNames {
     private static final int DIRECTORY = 4;
     private static final int URI = 6;
 
-    /** The extension that has them. */
+    /** The subjectAltName OID. */
     private static final String ALTERNATIVES = "2.5.29.17";
 
     private CertificateNames() {}
 
-    /** Of what a document says; what cannot be such a name is left as it is, and never met. */
+    /** Normalizes a configured name. An invalid one is left as is and never matches. */
     public static String declared(By by, String text) {
         return switch (by) {
             case SAN_DNS, SAN_EMAIL -> text.toLowerCase(Locale.ROOT);
@@ -39,7 +39,7 @@ public final class CertificateNames {
         };
     }
 
-    /** Of a certificate; none when it has no such name, or cannot be read. */
+    /** The certificate's names of this kind; empty if absent or unreadable. */
     public static List<String> of(By by, X509Certificate certificate) {
         try {
             return switch (by) {

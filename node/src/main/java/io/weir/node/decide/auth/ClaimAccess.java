@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim of that name, or at the end of that way, is the value or a list with it. Numbers and truths count as text. Of a
- * claim that is not there, or is no value, nothing is known.
+ * Requires a claim, by name or nested path, to equal or contain the value. Numbers and booleans compare as text.
+ * Unknown if the claim is missing or not a simple value.
  */
 final class ClaimAccess implements Access {
     private final String name;

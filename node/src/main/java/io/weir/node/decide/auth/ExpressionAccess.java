@@ -3,7 +3,7 @@ package io.weir.node.decide.auth;
 import io.weir.config.expression.Expression;
 import java.util.Optional;
 
-/** An expression holds. */
+/** Requires an expression to be true. */
 final class ExpressionAccess implements Access {
     private final Expression expression;
 

@@ -3,19 +3,18 @@ package io.weir.node.decide.auth;
 import java.time.Duration;
 
 /**
- * When something that another server publishes (an issuer's keys) is fetched again, and how long what was fetched may be
- * used. Pure: times are monotonic nanoseconds that come in. Immutable.
+ * The refresh schedule for remote data such as an issuer's keys. Immutable; the caller supplies monotonic nanoseconds.
  *
- * <p>What is there is replaced before it ages. While the server fails, what was fetched last stays in use for {@link
- * #MAX_STALE}, and tries come less and less often. When a token names a key that is not there, one fetch out of turn
- * is allowed every {@link #BETWEEN_SEARCHES}: so a new key works at once, and invented names cost nothing.
+ * <p>Data is refreshed before it goes stale. While the server fails, the last result stays in use for {@link
+ * #MAX_STALE} and retries back off. A token with an unknown key id may trigger one extra fetch per {@link
+ * #BETWEEN_SEARCHES}, so new keys work at once and bogus ids cost nothing.
  *
- * @param known something was ever fetched
- * @param fetched when; means nothing before that
- * @param fresh how long it counts as new
- * @param failures tries in a row that failed
- * @param tried when the last try began; means nothing without failures
- * @param searched there was a fetch out of turn
+ * @param known whether any fetch has succeeded
+ * @param fetched when; valid only if known
+ * @param fresh the freshness lifetime
+ * @param failures consecutive failures
+ * @param tried when the last attempt began; valid only after a failure
+ * @param searched whether an extra fetch was made
  * @param searchedAt when
  */
 public record FetchSchedule(
@@ -30,7 +29,7 @@ public record FetchSchedule(
     private static final long FIRST_PAUSE = 1_000_000_000L;
     private static final int MAX_DOUBLINGS = 5;
 
-    /** Whether a fetch is to be begun now, if none is under way. */
+    /** Whether to start a fetch now, if none is running. */
     public boolean isDue(long now) {
         if (failures > 0 && now - tried < FIRST_PAUSE << Math.min(failures - 1, MAX_DOUBLINGS)) {
             return false;
@@ -38,12 +37,12 @@ public record FetchSchedule(
         return !known || now - fetched >= fresh / 4 * 3;
     }
 
-    /** Whether what was fetched may still be used. */
+    /** Whether the fetched data may still be used. */
     public boolean isUsable(long now) {
         return known && now - fetched < MAX_STALE.toNanos();
     }
 
-    /** Whether a key that is not there may be looked for now. */
+    /** Whether an extra fetch for an unknown key is allowed now. */
     public boolean maySearch(long now) {
         return !searched || now - searchedAt >= BETWEEN_SEARCHES.toNanos();
     }
@@ -52,13 +51,13 @@ public record FetchSchedule(
         return new FetchSchedule(known, fetched, fresh, failures, tried, true, now);
     }
 
-    /** @param freshFor as the server says; kept within bounds */
+    /** @param freshFor the server's value, which is clamped */
     public FetchSchedule succeeded(long now, Duration freshFor) {
         long bounded = Math.max(MIN_FRESH.toNanos(), Math.min(MAX_FRESH.toNanos(), freshFor.toNanos()));
         return new FetchSchedule(true, now, bounded, 0, 0, searched, searchedAt);
     }
 
-    /** @param began when the try began */
+    /** @param began when the attempt began */
     public FetchSchedule failed(long began) {
         return new FetchSchedule(known, fetched, fresh, failures + 1, began, searched, searchedAt);
     }

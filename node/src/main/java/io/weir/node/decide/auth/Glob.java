@@ -1,10 +1,10 @@
 package io.weir.node.decide.auth;
 
-/** Patterns in which {@code *} stands for any text, also none. */
+/** Patterns in which {@code *} matches zero or more characters. */
 public final class Glob {
     private Glob() {}
 
-    /** At most as many steps as the product of the lengths, without going back more than one star. */
+    /** Runs in O(pattern × text), backtracking only to the last star. */
     public static boolean matches(String pattern, String text) {
         int at = 0;
         int star = -1;

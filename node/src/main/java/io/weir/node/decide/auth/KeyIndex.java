@@ -6,8 +6,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Who an API key belongs to, by the key's SHA-256. A caller cannot steer the hash of a guess, so the time a look-up
- * takes tells nothing about the keys that are there. Immutable; a look-up allocates nothing.
+ * Maps an API key's SHA-256 to its consumer. An attacker cannot control the hash of a guess, so lookup time reveals
+ * nothing about stored keys. Immutable; lookups do not allocate.
  */
 public final class KeyIndex {
     /** No consumer has the key. */
@@ -18,7 +18,7 @@ public final class KeyIndex {
     private final byte[][] hashes;
     private final int[] owners;
 
-    /** @param owner 0 or more, what {@link #find} answers */
+    /** @param owner the non-negative value that {@link #find} returns */
     public record Entry(String sha256Hex, int owner) {}
 
     public KeyIndex(List<Entry> entries) {

@@ -4,7 +4,7 @@ import io.weir.config.model.AccessRule;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The request has one of the methods. Whoever may GET may HEAD, as in routes (RFC 9110 §9.3.2). */
+/** Requires one of the methods. GET also permits HEAD, as in routes (RFC 9110 §9.3.2). */
 final class MethodAccess implements Access {
     private final String[] methods;
 

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * Which of several credentials must be good. Credentials are numbered from 0 in the order in which the tree has them, which
- * is the order in which they are looked at. Immutable.
+ * An and/or tree of required credentials. They are numbered from 0 in tree order, which is also the evaluation order.
+ * Immutable.
  */
 public sealed interface Need {
-    /** What is known about a credential, or about a part of the tree. */
+    /** The evaluation state of a credential or subtree. */
     enum Standing {
-        /** Not looked at yet. */
+        /** Not evaluated yet. */
         OPEN,
         MET,
         UNMET
@@ -18,10 +18,10 @@ public sealed interface Need {
 
     Standing standing(Standing[] credentials);
 
-    /** Whether {@code credential} can still change anything; if not, it need not be looked at. */
+    /** Whether {@code credential} can still affect the result; if not, it can be skipped. */
     boolean needs(int credential, Standing[] credentials);
 
-    /** Once it is met: tells {@code taker} which credentials make up the identity, the one that names it first. */
+    /** Once met, passes {@code taker} the credentials that form the identity, the one that names it first. */
     void identities(Standing[] credentials, IntConsumer taker);
 
     /** The number of the last credential. */
@@ -124,7 +124,7 @@ public sealed interface Need {
         }
     }
 
-    /** @param decides a part before the credential's own that stands so decides the whole */
+    /** @param decides the state with which an earlier part short-circuits the result */
     private static boolean part(List<Need> parts, int credential, Standing[] credentials, Standing decides) {
         for (int i = 0; i < parts.size(); i++) {
             Need part = parts.get(i);

@@ -14,10 +14,10 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /** Compares passwords with their hashes. Slow on purpose: tens of milliseconds, never on a loop. */
 public final class Passwords {
-    /** Longer ones are nobody's. */
+    /** Longer passwords are rejected. */
     public static final int MAX_LENGTH = 256;
 
-    /** Bcrypt does not look further (it would take passwords for equal that are not). */
+    /** Bcrypt ignores further bytes, so different passwords would compare equal. */
     private static final int BCRYPT_LONGEST = 72;
 
     /** OWASP's second choice for argon2id: as strong as its first, in less memory. */
@@ -40,7 +40,7 @@ public final class Passwords {
         return MessageDigest.isEqual(pbkdf2(pbkdf2, password), pbkdf2.hash());
     }
 
-    /** The line for the document: argon2id. */
+    /** The argon2id hash string for the configuration. */
     public static String hash(byte[] password, byte[] salt) {
         byte[] hash = argon2(new PasswordHash.Argon2id(MEMORY_KIB, PASSES, 1, salt, new byte[32]), password);
         Base64.Encoder base64 = Base64.getEncoder().withoutPadding();

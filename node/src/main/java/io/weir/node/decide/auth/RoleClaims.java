@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which of some ranks the values of a claim give; the first that has one of them.
+ * Maps a claim's values to the highest matching rank.
  *
- * @param claim may lead into nested ones
- * @param ranks the highest first; each with the values that give it
+ * @param claim a name or nested path
+ * @param ranks the values that grant each rank, highest first
  */
 public record RoleClaims(String claim, List<Set<String>> ranks) {
     public RoleClaims {

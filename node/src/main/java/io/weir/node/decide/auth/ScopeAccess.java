@@ -3,7 +3,7 @@ package io.weir.node.decide.auth;
 import java.util.Optional;
 import java.util.Set;
 
-/** The credential has a scope. */
+/** Requires a scope. */
 final class ScopeAccess implements Access {
     private final String scope;
     private final Optional<Set<String>> itself;

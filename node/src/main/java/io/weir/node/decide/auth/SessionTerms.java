@@ -1,18 +1,18 @@
 package io.weir.node.decide.auth;
 
 /**
- * How long a login is good for. Pure; Unix seconds.
+ * The timeouts of a login session. Pure; times are Unix seconds.
  *
- * @param lifetimeSeconds since the login
- * @param idleSeconds since the session was seen last, as its cookie says
+ * @param lifetimeSeconds since login
+ * @param idleSeconds since the last activity recorded in the cookie
  */
 public record SessionTerms(long lifetimeSeconds, long idleSeconds) {
-    /** The session is over then. */
+    /** When the session expires. */
     public long end(long started, long seen) {
         return Math.min(started + lifetimeSeconds, seen + idleSeconds);
     }
 
-    /** Whether the cookie should say again when the session was seen: not with each request, and soon enough. */
+    /** Whether to refresh the cookie's last-seen time: after a quarter of the idle timeout, not on every request. */
     public boolean isRenewalDue(long started, long seen, long now) {
         return now - seen >= idleSeconds / 4 && end(started, seen) < started + lifetimeSeconds;
     }

@@ -4,15 +4,15 @@ import io.weir.config.expression.Expression;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/** What an access rule asks about a request and whom it is from; expressions ask for the rest by name. */
+/** The request and caller attributes that access rules test. Expressions look up others by name. */
 public interface Subject extends Expression.Values {
-    /** Whether it is said who it is: by a credential, or by a policy for those who have none. */
+    /** Whether the caller has an identity, from a credential or an anonymous policy. */
     boolean isKnown();
 
-    /** Whether a credential has shown who it is. */
+    /** Whether the identity comes from a credential. */
     boolean isAuthenticated();
 
-    /** Unknown where the issuer has not told all groups. */
+    /** Unknown if the issuer omitted some groups. */
     Truth inGroup(String group);
 
     boolean hasScope(String scope);
@@ -21,7 +21,7 @@ public interface Subject extends Expression.Values {
     @Nullable
     Object claim(String name);
 
-    /** Empty while nobody is known. */
+    /** Empty if the caller is unidentified. */
     String consumer();
 
     /** Empty when there is none. */

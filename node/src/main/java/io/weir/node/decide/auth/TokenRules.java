@@ -10,14 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the claims of a token must be (RFC 7519 §4.1, RFC 8725 §3). Pure; that its signature is good is found out elsewhere.
+ * Validates token claims (RFC 7519 §4.1, RFC 8725 §3). Pure; the signature is verified elsewhere.
  *
- * @param issuer exactly {@code iss}; empty: not looked at
- * @param audiences one of them must be in {@code aud}; empty: not looked at
- * @param required claims that must have, or contain, a value
- * @param leewaySeconds how far clocks may differ
- * @param maxAgeSeconds since {@code iat}, which must be there then; 0: not looked at
- * @param type what {@code typ} must be (RFC 9068 §2.1: {@code at+jwt}); empty: not looked at
+ * @param issuer must equal {@code iss}; empty to skip
+ * @param audiences one must be in {@code aud}; empty to skip
+ * @param required claims that must have or contain a value
+ * @param leewaySeconds allowed clock skew
+ * @param maxAgeSeconds since {@code iat}, which is then required; 0 to skip
+ * @param type the required {@code typ} (RFC 9068 §2.1: {@code at+jwt}); empty to skip
  */
 public record TokenRules(
         String issuer,
@@ -33,7 +33,7 @@ public record TokenRules(
         required = Map.copyOf(required);
     }
 
-    /** @param typ the token's own; empty when it says none */
+    /** @param typ the token's type header; empty if absent */
     public TokenVerdict judge(String typ, Map<String, Object> claims) {
         Flaw flaw = flaw(typ, claims);
         return flaw == null ? times(claims) : new Bad(flaw);
@@ -63,7 +63,7 @@ public record TokenRules(
         return null;
     }
 
-    /** RFC 7515 §4.1.9: the prefix may be left out, case does not count. */
+    /** RFC 7515 §4.1.9: the prefix is optional and case is ignored. */
     private static String shortType(String typ) {
         String lower = typ.toLowerCase(Locale.ROOT);
         return lower.startsWith(PREFIX) ? lower.substring(PREFIX.length()) : lower;

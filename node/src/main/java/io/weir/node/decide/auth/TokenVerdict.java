@@ -2,11 +2,11 @@ package io.weir.node.decide.auth;
 
 import io.weir.policy.api.DenialReason;
 
-/** What {@link TokenRules} say about a token. */
+/** The result of validating a token's claims. */
 public sealed interface TokenVerdict {
     /**
-     * It holds from {@code fromSeconds} on and before {@code untilSeconds} (Unix time, leeway included): nothing else of
-     * it has to be looked at again.
+     * Valid from {@code fromSeconds} until before {@code untilSeconds} (Unix time, leeway included). Only the time
+     * needs rechecking.
      */
     record Good(long fromSeconds, long untilSeconds) implements TokenVerdict {
         public boolean holdsAt(long nowSeconds) {
@@ -14,7 +14,7 @@ public sealed interface TokenVerdict {
         }
     }
 
-    /** It is never going to be good. */
+    /** Permanently invalid. */
     record Bad(Flaw flaw) implements TokenVerdict {
         public DenialReason reason() {
             return reasonOf(flaw);
@@ -26,9 +26,9 @@ public sealed interface TokenVerdict {
         ISSUER,
         AUDIENCE,
         CLAIM,
-        /** It says neither when it ends nor, where that is asked for, when it was issued. */
+        /** The token lacks an expiry or, where required, an issue time. */
         ENDLESS,
-        /** A time that is no number. */
+        /** A time claim is not a number. */
         TIME
     }
 

@@ -1,6 +1,6 @@
 package io.weir.node.decide.auth;
 
-/** What can be said of a condition (Kleene's three values): what is not known makes nothing true, not even by "not". */
+/** Kleene's three-valued logic. An unknown value never makes a condition true, even when negated. */
 public enum Truth {
     YES,
     NO,

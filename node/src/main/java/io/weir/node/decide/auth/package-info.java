@@ -1,6 +1,4 @@
-/**
- * Who a credential belongs to. Pure.
- */
+/** Authentication and authorization decisions. Pure. */
 @NullMarked
 package io.weir.node.decide.auth;
 

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The names that a certificate covers: the DNS names and addresses of its subjectAltName (RFC 6125 §6.4; the common name
- * is not looked at, as browsers do not). Immutable.
+ * The DNS names and addresses in a certificate's subjectAltName (RFC 6125 §6.4). The common name is ignored, as in
+ * browsers. Immutable.
  *
- * @param exact lower case; addresses in the text form that Java gives them
- * @param wildcards what follows {@code *}, e.g. {@code .example.com}
+ * @param exact lower case; addresses in Java's text form
+ * @param wildcards the suffixes after {@code *}, e.g. {@code .example.com}
  */
 public record CertificateNames(Set<String> exact, Set<String> wildcards) {
     private static final int DNS = 2;
@@ -24,7 +24,7 @@ public record CertificateNames(Set<String> exact, Set<String> wildcards) {
         wildcards = Set.copyOf(wildcards);
     }
 
-    /** None when the extension is not there or cannot be read. */
+    /** Empty if the extension is missing or unreadable. */
     public static CertificateNames of(X509Certificate certificate) {
         Set<String> exact = new TreeSet<>();
         Set<String> wildcards = new TreeSet<>();
@@ -61,7 +61,7 @@ public record CertificateNames(Set<String> exact, Set<String> wildcards) {
         return exact.contains(host) || dot > 0 && wildcards.contains(host.substring(dot));
     }
 
-    /** As certificates spell them, sorted. */
+    /** All names in certificate notation, sorted. */
     public List<String> all() {
         Set<String> all = new TreeSet<>(exact);
         wildcards.forEach(suffix -> all.add("*" + suffix));

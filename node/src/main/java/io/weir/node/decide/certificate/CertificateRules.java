@@ -6,24 +6,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Whether a chain may be shown to clients. Pure; {@link KeyMatch} and {@link
- * ChainOrder} judge the rest.
- */
+/** Checks that a chain may be served. Pure; {@link KeyMatch} and {@link ChainOrder} check the rest. */
 public final class CertificateRules {
     private CertificateRules() {}
 
     /**
-     * What never changes.
+     * Runs the time-independent checks.
      *
-     * @param chain in order, the leaf first
-     * @return what is wrong, as the rest of a sentence that begins with the certificate's name; empty: nothing
+     * @param chain in order, leaf first
+     * @return the problem, worded to follow the certificate's name; empty if none
      */
     public static Optional<String> problem(List<X509Certificate> chain) {
         return weak(chain).or(() -> powers(chain)).or(() -> names(chain.get(0)));
     }
 
-    /** What is wrong with a chain at {@code now}, and was not or will not be at another time. */
+    /** Checks the validity periods at {@code now}. */
     public static Optional<String> untimely(List<X509Certificate> chain, Instant now) {
         for (X509Certificate one : chain) {
             if (isRoot(chain, one)) {
@@ -55,7 +52,7 @@ public final class CertificateRules {
         return Optional.empty();
     }
 
-    /** Nobody relies on what a root says of itself: it is known or it is not. */
+    /** A root is trusted directly, so its own contents are not relied on. */
     static boolean isRoot(List<X509Certificate> chain, X509Certificate one) {
         return !one.equals(chain.get(0)) && one.getSubjectX500Principal().equals(one.getIssuerX500Principal());
     }

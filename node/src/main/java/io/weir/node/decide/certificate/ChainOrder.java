@@ -8,14 +8,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
- * Puts certificates into the order that TLS asks for (RFC 8446 §4.4.2): the leaf, which is the one that the key belongs
- * to, then each issuer after the one that it signed. Files are often in another order, and some servers send them as they
- * are; clients then fail that do not sort by themselves.
+ * Sorts a chain into TLS order (RFC 8446 §4.4.2): the leaf that matches the key, then each issuer in turn. Files are
+ * often misordered, and clients that do not sort chains would fail.
  */
 public final class ChainOrder {
     /**
-     * @param chain in order; not all that was given when there is a problem
-     * @param problem empty: all is well
+     * @param chain in order; incomplete if there is a problem
+     * @param problem empty if none
      */
     public record Arranged(List<X509Certificate> chain, String problem) {
         public Arranged {

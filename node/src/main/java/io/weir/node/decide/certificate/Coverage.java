@@ -12,17 +12,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whether the hosts of routes and apis are covered by the certificates of the listeners that take them. One that is not is
- * no mistake of the document (a certificate may come later, a route may be for another listener), but its clients are
- * answered 421, or refused where SNI is strict.
+ * Warns of route and API hosts that their listener's certificates do not cover. This is not an error (the certificate
+ * may come later, or the route be meant for another listener), but clients get 421, or are rejected under strict SNI.
  */
 public final class Coverage {
     private Coverage() {}
 
     /**
-     * One line for each host of a listener that nothing covers.
+     * One warning per uncovered host and listener.
      *
-     * @param names of the certificates that there are, by the certificate's name
+     * @param names the hosts of each available certificate, by its name
      */
     public static List<String> uncovered(GatewayDocument document, Map<String, CertificateNames> names) {
         List<String> lines = new ArrayList<>();
@@ -44,7 +43,7 @@ public final class Coverage {
         for (String certificate : tls.certificates()) {
             CertificateNames covered = names.get(certificate);
             if (covered == null) {
-                // Ordered, and not yet issued: nothing can be said.
+                // Not issued yet, so coverage is unknown.
                 return;
             }
             shown.add(covered);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** How close a chain is to its end. Ordered: what comes later is worse. */
+/** How close a chain is to expiry, in increasing severity. */
 public enum Expiry {
     FINE,
     WITHIN_30_DAYS,
@@ -28,7 +28,7 @@ public enum Expiry {
         return left.compareTo(Duration.ofDays(30)) <= 0 ? WITHIN_30_DAYS : FINE;
     }
 
-    /** The first time at which one certificate of the chain is no longer valid: clients refuse all of it then. */
+    /** The earliest expiry in the chain, after which clients reject all of it. */
     public static Instant end(List<X509Certificate> chain) {
         Instant end = Instant.MAX;
         for (X509Certificate one : chain) {
@@ -38,7 +38,7 @@ public enum Expiry {
         return end;
     }
 
-    /** Days until {@code end}, with their fraction; negative when it is over. */
+    /** Fractional days until {@code end}; negative once expired. */
     public static double daysLeft(Instant end, Instant now) {
         return Duration.between(now, end).toMillis()
                 / (double) Duration.ofDays(1).toMillis();

@@ -7,9 +7,9 @@ import java.security.interfaces.RSAPublicKey;
 import java.util.Optional;
 
 /**
- * What kind of key a certificate has.
+ * A certificate's key algorithm and size.
  *
- * @param bits of the modulus or of the field; 0 when the algorithm is not one that Weir knows
+ * @param bits the modulus or field size; 0 for an unknown algorithm
  */
 public record KeyKind(String algorithm, int bits) {
     private static final int MIN_RSA = 2048;
@@ -28,7 +28,7 @@ public record KeyKind(String algorithm, int bits) {
         return new KeyKind(key.getAlgorithm(), 0);
     }
 
-    /** Why it should not be used. */
+    /** Why the key is too weak, if it is. */
     Optional<String> weakness() {
         return switch (algorithm) {
             case "RSA" -> less(MIN_RSA);

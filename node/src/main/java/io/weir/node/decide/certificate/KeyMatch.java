@@ -17,8 +17,8 @@ import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
 /**
- * Whether a private key belongs to a public one. RSA keys share their modulus, and the public key of a usual curve is computed from the
- * private one: thousands of certificates are read at once. With others, what the one signs the other must verify.
+ * Checks that a private key matches a public key. Thousands may be loaded at once, so RSA compares moduli and common
+ * curves derive the public key. Other types sign and verify a sample.
  */
 public final class KeyMatch {
     private static final byte[] TEXT = "weir: do these two belong together?".getBytes(StandardCharsets.US_ASCII);

@@ -5,17 +5,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How the ordering of one certificate has gone, as all nodes know it. An attempt counts as failed from its beginning on:
- * when the node that makes it dies, the next one waits as after a failure, and a certificate that kills nodes does not
- * kill all of them within a second.
+ * The replicated order state of one certificate. An attempt counts as failed from its start: if its node dies, the next
+ * one backs off, so an order that crashes nodes cannot crash them all at once.
  *
- * @param terms of the last attempt: {@link OrderTerms#all}; empty: none was made
- * @param heldTerms of the last one that succeeded: {@link OrderTerms#result}; empty: none did
- * @param failures attempts since the last success, the present one included
+ * @param terms {@link OrderTerms#all} of the last attempt; empty if none
+ * @param heldTerms {@link OrderTerms#result} of the last success; empty if none
+ * @param failures attempts since the last success, including the current one
  * @param since when the last attempt began
- * @param ordering whether it is under way, as far as anybody knows
- * @param notBefore when the next one may begin, under the same terms
- * @param problem why the last attempt failed; empty: it did not
+ * @param ordering whether it is presumed to be running
+ * @param notBefore the earliest retry with the same terms
+ * @param problem why the last attempt failed; empty if it did not
  */
 public record OrderCourse(
         String terms,
@@ -28,7 +27,7 @@ public record OrderCourse(
     /** Nothing was ever ordered. */
     public static final OrderCourse NEW = new OrderCourse("", "", 0, Instant.EPOCH, false, Instant.EPOCH, "");
 
-    /** No terms are these: what is held does not fit. */
+    /** Matches no real terms, which forces a new order. */
     private static final String ASKED = "asked";
 
     private static final Duration FIRST_WAIT = Duration.ofMinutes(1);
@@ -39,10 +38,10 @@ public record OrderCourse(
     private static final Duration MIN_REST = Duration.ofHours(1);
 
     /**
-     * When it should be ordered; an instant that has passed: now.
+     * When the next order is due; a past instant means now.
      *
-     * @param held what there is; empty: nothing
-     * @param covers whether that covers all hosts
+     * @param held the current certificate's validity, if any
+     * @param covers whether it covers all hosts
      */
     public Instant due(OrderTerms wanted, Optional<Validity> held, boolean covers) {
         boolean fits = covers && (heldTerms.isEmpty() || heldTerms.equals(wanted.result()));
@@ -51,24 +50,24 @@ public record OrderCourse(
         return needed.isAfter(allowed) ? needed : allowed;
     }
 
-    /** Somebody wants another one now, whatever there is and whatever happened before. */
+    /** Forces an immediate order, regardless of the current certificate and backoff. */
     public OrderCourse asked() {
         return new OrderCourse(terms, ASKED, failures, since, ordering, Instant.EPOCH, problem);
     }
 
-    /** Whether nobody will miss what is kept of it, once no document has it: until then one may be brought back. */
+    /** Whether the state of an unconfigured certificate can be deleted. Until then it may be configured again. */
     public boolean isOver(Optional<Validity> held, Instant now) {
         return now.isAfter(since.plus(REMEMBERED))
                 && held.map(Validity::until).orElse(Instant.EPOCH).isBefore(now);
     }
 
-    /** @param jitter from 0 to 1, so that clusters that failed together do not come back together */
+    /** @param jitter from 0 to 1, so that clusters that failed together do not retry together */
     public OrderCourse begin(OrderTerms wanted, Instant now, double jitter) {
         int attempt = terms.equals(wanted.all()) ? Math.min(failures, Integer.MAX_VALUE - 1) + 1 : 1;
         return new OrderCourse(wanted.all(), heldTerms, attempt, now, true, now.plus(pause(attempt, jitter)), problem);
     }
 
-    /** After one minute, then after three times as long each time, up to six hours; up to a quarter more by jitter. */
+    /** The backoff: one minute, tripling up to six hours, plus up to 25% jitter. */
     static Duration pause(int failures, double jitter) {
         Duration wait = FIRST_WAIT;
         for (int i = 1; i < failures && wait.compareTo(MAX_WAIT) < 0; i++) {
@@ -79,9 +78,9 @@ public record OrderCourse(
     }
 
     /**
-     * It ended without a certificate.
+     * Records a failure.
      *
-     * @param retryAfter what the server asks for; a day is the most that it gets
+     * @param retryAfter the server's retry time, capped at one day
      */
     public OrderCourse failed(Instant now, String why, Optional<Instant> retryAfter, double jitter) {
         Instant next = now.plus(pause(failures, jitter));
@@ -92,7 +91,7 @@ public record OrderCourse(
         return new OrderCourse(terms, heldTerms, failures, since, false, next, why);
     }
 
-    /** It ended with one. A server whose certificates are always due is not asked for one after the other. */
+    /** Records a success. Delays the next order, in case the server issues certificates that are already due. */
     public OrderCourse succeeded(OrderTerms wanted, Instant now, Validity issued) {
         Duration half = issued.lifetime().dividedBy(2);
         Duration rest = half.compareTo(MIN_REST) < 0 ? half : MIN_REST;

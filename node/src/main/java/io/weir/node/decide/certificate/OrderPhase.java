@@ -4,14 +4,14 @@ import io.weir.config.model.EnumWords;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Where a certificate is that the cluster orders. */
+/** The status of an ACME certificate. */
 public enum OrderPhase {
-    /** It was never tried, and will be in a moment. */
+    /** The first attempt is about to start. */
     WAITING,
     ORDERING,
-    /** There is one, and the last attempt was good. */
+    /** Issued, and the last attempt succeeded. */
     HELD,
-    /** The last attempt failed; there may be one from before. */
+    /** The last attempt failed; an earlier certificate may exist. */
     FAILED;
 
     /** An attempt that takes longer has died with its node. */
@@ -27,7 +27,7 @@ public enum OrderPhase {
         return held ? HELD : WAITING;
     }
 
-    /** As it is shown. */
+    /** The display name. */
     public String word() {
         return EnumWords.of(this);
     }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What is ordered, in short. Equal for equal terms, on all nodes and in all versions.
+ * Digests of an order's settings, stable across nodes and releases.
  *
- * @param all of the terms: what failed under others may be tried at once
- * @param result only those that a certificate looks different by: one that was issued under others is replaced
+ * @param all covers all settings; a change allows an immediate retry
+ * @param result covers those that affect the certificate; a change replaces it
  */
 public record OrderTerms(String all, String result) {
     private static final int LENGTH = 32;
@@ -21,7 +21,7 @@ public record OrderTerms(String all, String result) {
                 digest(result));
     }
 
-    /** Names an account: who asks for the same things in the same name shares one. */
+    /** The account id. Orders with the same directory, contact and external account share one. */
     public static String account(Acme acme) {
         return digest(List.of(acme.directory(), acme.contact(), acme.account().map(one -> one.keyId())));
     }

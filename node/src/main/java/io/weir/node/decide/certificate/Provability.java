@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether a document has the listeners that the challenges of its ordered certificates need. One that has not is no mistake
- * (a server in front of the gateway may pass challenges on to any of them), but most likely it will not be issued.
+ * Warns if the configuration lacks the listeners that its ACME challenges need. This is not an error, since a proxy in
+ * front may forward challenges, but issuance will probably fail.
  */
 public final class Provability {
     private Provability() {}
 
-    /** One line for each certificate that cannot be proved by the listeners themselves. */
+    /** One warning per certificate whose challenge no listener can serve directly. */
     public static List<String> doubts(GatewayDocument document) {
         boolean plain = document.listeners().stream()
                 .anyMatch(one -> one.tls().isEmpty() && one.tcp().isEmpty());

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** From when until when a chain is good. */
+/** A chain's validity period. */
 public record Validity(Instant from, Instant until) {
     public static Validity of(List<X509Certificate> chain) {
         return new Validity(chain.get(0).getNotBefore().toInstant(), Expiry.end(chain));
@@ -17,12 +17,12 @@ public record Validity(Instant from, Instant until) {
         return lifetime.isNegative() ? Duration.ZERO : lifetime;
     }
 
-    /** When it is replaced: with a third of its life left. */
+    /** The renewal time, when a third of the lifetime remains. */
     public Instant renewal() {
         return until.minus(lifetime().dividedBy(3));
     }
 
-    /** When it should have been replaced by now, after a failure or two: with a quarter of its life left. */
+    /** When renewal is overdue, allowing for a failure or two: a quarter of the lifetime remains. */
     public Instant overdue() {
         return until.minus(lifetime().dividedBy(4));
     }

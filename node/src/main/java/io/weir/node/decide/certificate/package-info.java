@@ -1,6 +1,6 @@
 /**
- * Judgements on certificates: whether one may be used, which names it covers, when to warn. Pure. Open {@link
- * io.weir.node.decide.certificate.CertificateRules} first.
+ * Certificate checks: usability, covered names and expiry warnings. Pure. Start with {@link
+ * io.weir.node.decide.certificate.CertificateRules}.
  */
 @NullMarked
 package io.weir.node.decide.certificate;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a client says of content codings (RFC 9110 §12.5.3), in thousandths: how much it would like each. What it does not name
- * has the weight of {@code *}; without that, {@code identity} is good enough, but less than anything named.
+ * A parsed {@code Accept-Encoding} (RFC 9110 §12.5.3), with weights in thousandths. Unlisted codings get the weight of
+ * {@code *}. Without it, {@code identity} is acceptable but ranks below any listed coding.
  */
 public final class AcceptEncoding {
     private static final int UNSAID = QualityValue.MALFORMED;
@@ -22,11 +22,10 @@ public final class AcceptEncoding {
     private AcceptEncoding() {}
 
     /**
-     * The coding for a client that says {@code field}; empty: none, also where the client would rather have no answer than that
-     * (a coding that nobody named might be worse).
+     * Selects a coding. Empty means identity, even if the client excluded it, since an unlisted coding could be worse.
      *
-     * @param field all values, with commas between them
-     * @param offered of what the client likes equally, what comes first is taken
+     * @param field all header values, joined by commas
+     * @param offered in order of preference, which breaks ties
      */
     public static Optional<ContentCoding> choose(String field, List<ContentCoding> offered) {
         AcceptEncoding said = new AcceptEncoding();
@@ -43,7 +42,7 @@ public final class AcceptEncoding {
                 .toLowerCase(Locale.ROOT);
         int weight = semicolon < 0 ? QualityValue.MAX : weight(element.substring(semicolon + 1));
         if (weight == UNSAID) {
-            return; // malformed: as if it were not there
+            return; // ignore malformed elements
         }
         if (token.equals("*")) {
             others = weight;

@@ -4,17 +4,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * All that is known of one endpoint when a verdict is asked for.
+ * The inputs for one endpoint's health status.
  *
- * @param probers the live nodes that {@link Probers} chose for it; empty when it is not probed
- * @param reports of any nodes; only those of {@code probers} have a vote
+ * @param probers the live nodes chosen by {@link Probers}; empty if it is not probed
+ * @param reports from any node; only those of {@code probers} count
  */
 public record EndpointView(
         String endpoint, List<String> probers, List<ProbeReport> reports, List<Ejection> ejections, Drain drain) {
     public EndpointView {
         probers = List.copyOf(probers);
         reports = List.copyOf(reports);
-        // The order in which they came is each node's own, and reasons are told in theirs.
+        // Arrival order differs between nodes, so sort to report reasons consistently.
         ejections =
                 ejections.stream().sorted(Comparator.comparing(Ejection::node)).toList();
     }

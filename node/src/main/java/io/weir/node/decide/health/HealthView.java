@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Everything that a node knows about endpoints, and the verdicts that follow. Pure: two nodes with the same
- * observations, members and drains come to the same verdicts.
+ * A node's view of all endpoints and the resulting health statuses. Pure: the same observations, members and drains
+ * give the same result on every node.
  *
- * @param observed the newest report of each node, by member; those of members that are gone count for nothing
+ * @param observed each member's newest report; those of departed members are ignored
  * @param live members that are up and reachable
- * @param drained endpoint keys an operator drains, each with its {@link Drain#moveKey} if sessions are to move
+ * @param drained drained endpoint keys, each with its {@link Drain#moveKey} if sessions should move
  */
 public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set<String> drained) {
     public HealthView {
@@ -28,9 +28,9 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
     }
 
     /**
-     * The verdicts on an upstream's endpoints, by endpoint.
+     * The health status of each of an upstream's endpoints.
      *
-     * @param probers how many members probe each endpoint; 0 when the upstream has no active checks
+     * @param probers members that probe each endpoint; 0 without active checks
      */
     public Map<String, Verdict> verdicts(String upstream, List<String> endpoints, int probers) {
         List<EndpointView> views = new ArrayList<>();
@@ -46,7 +46,7 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
                     reports.add(new ProbeReport(member, state(report), report.reason()));
                 }
                 if (health != null && report.ejected()) {
-                    // The node that ejected also says when it is over, so here it simply stands.
+                    // The ejecting node reports the end itself, so there is no expiry here.
                     ejections.add(new Ejection(member, Long.MAX_VALUE, "consecutive failures in traffic"));
                 }
             }

@@ -1,11 +1,11 @@
 package io.weir.node.decide.health;
 
 /**
- * What one node's probes of one endpoint say: {@code fall} failures in a row make it DOWN, {@code rise} successes UP
- * again. The very first success counts as UP at once. Immutable.
+ * One node's probe state for one endpoint: DOWN after {@code fall} consecutive failures, UP after {@code rise}
+ * successes. An initial success is UP at once. Immutable.
  *
- * @param streak results in a row that speak against {@code state}
- * @param reason of the last failure, for people; empty while there was none
+ * @param streak consecutive results that contradict {@code state}
+ * @param reason describes the last failure; empty if none
  */
 public record ProbeHistory(State state, int streak, String reason) {
     /** Nothing is known yet. */

@@ -1,9 +1,9 @@
 package io.weir.node.decide.health;
 
 /**
- * What one node says about one endpoint after its own probes.
+ * One node's probe result for one endpoint.
  *
  * @param node the node's name
- * @param reason why it is down, for people; empty when it is not
+ * @param reason why it is down; empty otherwise
  */
 public record ProbeReport(String node, ProbeHistory.State state, String reason) {}

@@ -4,12 +4,12 @@ import io.weir.protocol.hash.Rendezvous;
 import java.util.Collection;
 import java.util.List;
 
-/** Which nodes probe an endpoint: the {@code k} live ones that rank highest for it, so cost does not grow with the cluster. */
+/** Assigns each endpoint to its {@code k} highest-ranking live nodes, so that probe cost does not grow with the cluster. */
 public final class Probers {
     private Probers() {}
 
     /**
-     * The same on every node that knows the same members; fewer than {@code k} when there are fewer.
+     * Returns up to {@code k} probers, the same on all nodes with the same members.
      *
      * @param endpointKey {@code upstream/endpoint}
      * @param members names of the live nodes, in any order

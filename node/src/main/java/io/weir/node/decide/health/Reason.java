@@ -3,13 +3,13 @@ package io.weir.node.decide.health;
 import java.util.function.UnaryOperator;
 
 /**
- * One reason for a verdict.
+ * One reason for a health status.
  *
- * @param member who observed it; empty where nobody in particular did
- * @param detail what was observed
+ * @param member the observer; empty if none in particular
+ * @param detail the observation
  */
 public record Reason(Kind kind, String member, String detail) {
-    /** What it does to the endpoint. */
+    /** The effect on the endpoint. */
     public enum Kind {
         DOWN,
         EJECTED,

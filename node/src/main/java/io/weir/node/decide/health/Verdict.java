@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the cluster thinks of an endpoint. Down when more than half of its live probers say so (one that has not
- * reported yet counts as "up"); out as well while a node has it ejected, as long as at most half of the upstream is.
+ * An endpoint's cluster-wide health status. It is down if more than half of its live probers report so; a missing
+ * report counts as up. It is also out while any node ejects it, up to half of the upstream's endpoints.
  *
- * @param usable takes traffic, unless it is drained
- * @param reasons empty when all is well
+ * @param usable whether it takes traffic, unless drained
+ * @param reasons empty if healthy
  */
 public record Verdict(boolean usable, Drain drain, List<Reason> reasons) {
     public static final Verdict WELL = new Verdict(true, Drain.NO, List.of());
@@ -25,9 +25,9 @@ public record Verdict(boolean usable, Drain drain, List<Reason> reasons) {
         return drain != Drain.NO;
     }
 
-    /** The verdicts of all endpoints of one upstream, by endpoint in the order of their names. */
+    /** The status of each endpoint of one upstream, sorted by name. */
     public static Map<String, Verdict> ofUpstream(Collection<EndpointView> endpoints) {
-        // By name and not by time left: clocks differ a little, names do not, and all nodes must eject the same ones.
+        // Sort by name, not time left: clocks differ, and all nodes must eject the same endpoints.
         List<EndpointView> ordered = endpoints.stream()
                 .sorted(Comparator.comparing(EndpointView::endpoint))
                 .toList();

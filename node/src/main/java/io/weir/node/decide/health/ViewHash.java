@@ -4,12 +4,12 @@ import io.weir.protocol.hash.Rendezvous;
 import java.util.HexFormat;
 import java.util.Map;
 
-/** A short name for a node's whole view, so that agreement between nodes can be seen. */
+/** A short hash of a node's health view, to check that nodes agree. */
 public final class ViewHash {
     private ViewHash() {}
 
     /**
-     * 16 hexadecimal digits, independent of the map's order. Reasons are not part of it: they may name other witnesses.
+     * 16 hex digits, independent of map order. Excludes reasons, which may name different observers.
      *
      * @param verdicts by {@code upstream/endpoint}
      */

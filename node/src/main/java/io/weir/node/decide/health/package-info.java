@@ -1,5 +1,6 @@
 /**
- * What an endpoint's observations mean. Pure; nodes that have seen the same data decide the same. Open {@code Verdict} first.
+ * Derives endpoint health from observations. Pure; the same data gives the same result on every node. Start with {@code
+ * Verdict}.
  */
 @NullMarked
 package io.weir.node.decide.health;

@@ -9,24 +9,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who may admit how much under one key. The invariant that everything rests on:
- * {@code tokens + what live leases may still spend <= burst}; refill adds at the limit's rate and is cut off there. So
- * over every window of length w all nodes together admit at most {@code burst + rate * w}.
+ * The owner's token bucket for one key. Core invariant: {@code tokens + what live leases may still spend <= burst};
+ * refill runs at the limit's rate and is capped there. So in any window of length w, all nodes together admit at most
+ * {@code burst + rate * w}.
  *
- * <p>While members are silent their shares are taken off capacity and rate. What a lease was given for counts until its
- * node tells what is left of it, or returns it, or the lease ends; at its end it is taken as spent.
+ * <p>The shares of silent members are deducted from capacity and rate. A lease counts in full until its node reports
+ * the remainder or returns it; on expiry it counts as spent.
  */
 final class Bucket {
-    /** For so long an ask counts as demand. */
+    /** How long a lease request counts as demand. */
     private static final long DEMAND_NANOS = 200_000_000;
 
-    /** A node that is sent away comes back for a batch, not for every single token. */
+    /** A rejected node waits long enough for a batch of tokens, not just one. */
     private static final long BATCH_NANOS = 10_000_000;
 
-    /** How long to wait when it is not known when there will be tokens again. */
+    /** The retry delay when the next token's time is unknown. */
     private static final long LOOK_AGAIN_NANOS = 20_000_000;
 
-    /** How long a node may take to return a lease before it is asked again, or given up. */
+    /** Time allowed to return a lease before it is recalled again or written off. */
     private static final long RETURN_NANOS = 80_000_000;
 
     private static final int MAX_RECALLS = 2;
@@ -38,17 +38,17 @@ final class Bucket {
     private double tokens;
     private long leased;
     private long settledNanos;
-    /** The part of the rate that members may have who are silent, and what is left of the capacity. */
+    /** The fraction of the rate reserved for silent members, and the remaining capacity. */
     private double deducted;
 
     private double capacity;
 
     /**
-     * What the owner knows of a lease: {@code tokens} may still be spent, until {@code endNanos}.
+     * The owner's record of a lease: {@code tokens} may still be spent until {@code endNanos}.
      *
-     * @param askSent from the ask, by the node's clock; {@link #UNKNOWN} for a lease of a former owner
-     * @param spare whether more was granted than requests waited for; the rest is spent on its arrival
-     * @param recalls how often the node was asked to return it, last at {@code recalledNanos}
+     * @param askSent the request time on the node's clock; {@link #UNKNOWN} for a former owner's lease
+     * @param spare whether the grant exceeded the waiting requests, whose part is spent on arrival
+     * @param recalls the number of recalls, the last at {@code recalledNanos}
      */
     record Loan(
             long id,
@@ -78,10 +78,10 @@ final class Bucket {
 
     private record Parked(Ask ask, long sinceNanos) {}
 
-    /** What was decided about an ask; {@code tokens} 0 with a pause: nothing there. */
+    /** The decision on a lease request; 0 {@code tokens} with a pause means that none are available. */
     record Decision(long tokens, long pauseNanos) {}
 
-    /** A bucket that nobody has touched since the timeline began: empty then, refilled since. */
+    /** An unused bucket: empty when the timeline began and refilled since. */
     Bucket(BucketKey key, Timeline timeline) {
         this.key = key;
         this.capacity = key.limit().burst();
@@ -109,13 +109,13 @@ final class Bucket {
         leased += loan.tokens();
     }
 
-    /** Empty at this time. */
+    /** Starts empty at this time. */
     void beginAt(long nowNanos) {
         tokens = 0;
         settledNanos = nowNanos;
     }
 
-    /** Brings the bucket up to date: capacity cut where members fell silent, leases ended, refilled. */
+    /** Brings the bucket up to date: deducts for silent members, expires leases and refills. */
     void settle(Timeline timeline, long nowNanos) {
         for (int i = timeline.indexOf(settledNanos); i < timeline.size(); i++) {
             long end = timeline.end(i, nowNanos);
@@ -162,7 +162,7 @@ final class Bucket {
         return key.limit().ratePerSecond() * (1 - deducted) / 1e9;
     }
 
-    /** Takes tokens for {@code node} as far as they are there and its share of the demand goes. Settled before. */
+    /** Takes available tokens for {@code node}, up to its fair share of demand. Call {@link #settle} first. */
     Decision take(String node, long wanted, long nowNanos) {
         demands.put(node, new Demand(wanted, nowNanos));
         long whole = (long) tokens;
@@ -174,7 +174,7 @@ final class Bucket {
         return new Decision(taken, taken < wanted && tokens < 1 ? pause() : 0);
     }
 
-    /** At least one token: demand that is small beside others' must not starve. */
+    /** At least one token, so that a node with little demand does not starve. */
     private long fairShare(String node, long wanted, long whole, long nowNanos) {
         demands.values().removeIf(demand -> nowNanos - demand.atNanos() > DEMAND_NANOS);
         double all = 0;
@@ -187,7 +187,7 @@ final class Bucket {
     private long pause() {
         double rate = rate();
         if (rate <= 0 || capacity - leased < 1) {
-            // Only an end or a return of leases makes room.
+            // Only an expired or returned lease can free capacity.
             return LOOK_AGAIN_NANOS;
         }
         long next = (long) Math.ceil((1 - tokens) / rate);
@@ -195,7 +195,7 @@ final class Bucket {
         return Math.max(next, batch);
     }
 
-    /** The ask was granted before; the node repeated it because that took long. */
+    /** Whether this is a resend of a request that was already granted. */
     boolean hasGranted(Ask ask) {
         for (Loan loan : loans) {
             if (loan.askSent() == ask.askSent() && loan.node().equals(ask.node())) {
@@ -205,7 +205,7 @@ final class Bucket {
         return false;
     }
 
-    /** A node may spend at most {@code left} of this lease any more. Whether that was news. Settled before. */
+    /** Lowers a lease's remainder to {@code left} and returns whether it changed. Call {@link #settle} first. */
     boolean lower(long leaseId, long left) {
         for (int i = 0; i < loans.size(); i++) {
             Loan loan = loans.get(i);
@@ -222,7 +222,7 @@ final class Bucket {
         return false;
     }
 
-    /** A node has given a lease up. Only a live one gives tokens back. Settled before. */
+    /** Ends a returned lease. Only a live one refunds tokens. Call {@link #settle} first. */
     void giveBack(long leaseId, long returned) {
         for (int i = 0; i < loans.size(); i++) {
             Loan loan = loans.get(i);
@@ -237,11 +237,11 @@ final class Bucket {
     }
 
     /**
-     * Whether tokens may still come back that other leases hold: their nodes are asked to return them, and have
-     * {@link #RETURN_NANOS} to do so. Settled before.
+     * Whether other leases may still return tokens. Recalls them, allowing {@link #RETURN_NANOS}. Call {@link #settle}
+     * first.
      *
-     * @param exceptLease the asking node's own
-     * @param recall is given each lease that is to be recalled now
+     * @param exceptLease the requesting node's own
+     * @param recall receives each lease to recall now
      */
     boolean awaitsReturns(long exceptLease, long nowNanos, Consumer<Loan> recall) {
         boolean awaits = false;
@@ -265,19 +265,19 @@ final class Bucket {
         return nowNanos - loan.recalledNanos() >= RETURN_NANOS;
     }
 
-    /** An ask that is answered when leases have been returned. */
+    /** Defers a request until leases have been returned. */
     void park(Ask ask, long nowNanos) {
         parked.add(new Parked(ask, nowNanos));
     }
 
-    /** The node asks again. */
+    /** Drops the node's deferred request when it sends another. */
     void unpark(String node) {
         if (!parked.isEmpty()) {
             parked.removeIf(one -> one.ask().node().equals(node));
         }
     }
 
-    /** Takes out the asks that wait for leases to be returned, but for those that are no longer repeated. */
+    /** Removes and returns the deferred requests, except those no longer being resent. */
     List<Ask> unpark(long nowNanos) {
         if (parked.isEmpty()) {
             return List.of();
@@ -290,7 +290,7 @@ final class Bucket {
         return asks;
     }
 
-    /** Nothing would be lost if the bucket were forgotten now. Settled before. */
+    /** Whether the bucket can be evicted without losing state. Call {@link #settle} first. */
     boolean isForgettable(Timeline timeline, long nowNanos) {
         if (!loans.isEmpty()) {
             return false;

@@ -4,9 +4,9 @@ import io.weir.protocol.hash.Rendezvous;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Names one bucket: a limit and the bytes that requests are counted under. Immutable; the bytes are not copied. */
+/** Identifies a bucket by limit and key bytes. Immutable; the bytes are not copied. */
 public final class BucketKey {
-    /** How many partitions own all buckets. Part of the wire protocol: all nodes agree on it. */
+    /** Part of the wire protocol; must be the same on all nodes. */
     public static final int PARTITIONS = 1024;
 
     private final Limit limit;
@@ -27,7 +27,7 @@ public final class BucketKey {
         return of(limit, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What the hashes of a limit's keys begin with; the same on every node. */
+    /** The hash seed for a limit's keys; the same on every node. */
     static long seed(Limit limit) {
         return Rendezvous.hash(limit.name() + '|' + limit.ratePerSecond() + '|' + limit.burst());
     }

@@ -3,12 +3,12 @@ package io.weir.node.decide.limit;
 import java.util.List;
 
 /**
- * Everything an owner hands to the next one when it stops in peace. Durations instead of times, since clocks differ.
+ * The state that an owner hands to its successor on a graceful stop. Uses durations, since clocks differ.
  *
- * @param incarnation of the owner that stops; only the very next one may use it
+ * @param incarnation of the stopping owner; only the next incarnation may use this state
  */
 public record Carry(int partition, long incarnation, List<Aged> timeline, List<Carried> buckets) {
-    /** For so long any share has filled. */
+    /** Long enough for any share to have filled. */
     public static final long LONG = Timeline.LONG_AGO;
 
     public Carry {
@@ -16,7 +16,7 @@ public record Carry(int partition, long incarnation, List<Aged> timeline, List<C
         buckets = List.copyOf(buckets);
     }
 
-    /** Since so long ago these members were silent. */
+    /** The members that were silent from {@code ageNanos} ago. */
     public record Aged(long ageNanos, List<Silent> silent) {
         public Aged {
             silent = List.copyOf(silent);
@@ -24,9 +24,9 @@ public record Carry(int partition, long incarnation, List<Aged> timeline, List<C
     }
 
     /**
-     * A silent member, and the members it knew of.
+     * A silent member and its view of the membership.
      *
-     * @param gainsForNanos for so long its share may have gained tokens
+     * @param gainsForNanos how long its share may have gained tokens
      */
     public record Silent(String member, List<String> told, long gainsForNanos) {
         public Silent {
@@ -40,6 +40,6 @@ public record Carry(int partition, long incarnation, List<Aged> timeline, List<C
         }
     }
 
-    /** @param endsInNanos until the owner takes the lease as spent */
+    /** @param endsInNanos until the owner counts the lease as spent */
     public record CarriedLease(long leaseId, String node, long tokens, long endsInNanos) {}
 }

@@ -6,22 +6,23 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node holds of one bucket. Loops admit from it without locks; the control side installs leases and denials.
+ * A node's local state for one bucket. Event loops admit from it without locks; the control side installs leases and
+ * denials.
  *
- * <p>A lease is installed by a volatile write of a new object; the old one is then emptied by get-and-set, so a token is
- * either taken by a loop or returned, never both.
+ * <p>A lease is installed by a volatile write of a new object. The old one is then emptied by get-and-set, so a token
+ * is either taken by a loop or returned, never both.
  */
 public final class Cell {
-    /** Nothing is held, and it is not known that nothing is to be had: ask. */
+    /** No token is held and no denial is cached: wait for the owner. */
     public static final long WAIT = -1;
 
-    /** How long a request may wait: until a partition has an owner again, as long as that may take on a slow machine. */
+    /** Long enough for a partition to get a new owner on a slow machine. */
     public static final long MAX_WAIT_NANOS = 3_000_000_000L;
 
     /** 73 years: a denial must not wrap around to an admission. */
     private static final long MAX_RESET_NANOS = Long.MAX_VALUE / 4;
 
-    /** Gone from its table: no share may be spent here any more. */
+    /** Marks a cell removed from its table; its share can no longer be spent. */
     private static final long CLOSED = Long.MAX_VALUE;
 
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
@@ -44,14 +45,14 @@ public final class Cell {
     private final NodeBook book;
 
     volatile @Nullable Lease lease;
-    /** Nothing is to be had from the owner before this. */
+    /** The owner grants nothing before this time. */
     volatile long denyUntilNanos;
     /** When the owner will have a token; may be later than {@link #denyUntilNanos}. */
     volatile long tokenAtNanos;
-    /** The share was or will be empty at this time, and has gained at its rate since. */
-    @SuppressWarnings("unused") // through its handle
+    /** When the share was or will be empty; it refills at its rate from then on. */
+    @SuppressWarnings("unused") // accessed through a VarHandle
     private volatile long shareEmptyNanos;
-    /** How often it was denied, ever. */
+    /** Total number of denials. */
     private volatile long denied;
 
     /** Only the control side touches this. */
@@ -72,8 +73,8 @@ public final class Cell {
     }
 
     /**
-     * Takes one token. 0 or more: admitted, and so many are left in the bucket, as far as is known here. {@link #WAIT}. Below that: denied, see
-     * {@link #resetNanos}.
+     * Takes one token. Returns the estimated tokens left (0 or more) if admitted, {@link #WAIT}, or a lower value if
+     * denied; see {@link #resetNanos}.
      */
     public long admit(long nowNanos) {
         Lease held = lease;
@@ -95,8 +96,8 @@ public final class Cell {
     }
 
     /**
-     * What the bucket has beside the lease: what it had then and has gained since, at most the room that the lease leaves. Too much
-     * only where other nodes have taken of it meanwhile.
+     * Estimates the bucket's tokens outside the lease: those at grant time plus refill, capped by the capacity that the
+     * lease leaves. Too high only if other nodes have taken some since.
      */
     private long beside(Lease held, long nowNanos) {
         Limit limit = key.limit();
@@ -125,8 +126,8 @@ public final class Cell {
     }
 
     /**
-     * A token bucket in one number: the time at which it was empty (compare the generic cell rate algorithm, ITU-T
-     * I.371). It is empty when the share wakes, and never holds more than it gains while the whole bucket fills.
+     * A token bucket stored as the time at which it was empty (compare GCRA, ITU-T I.371). It starts empty when the
+     * share activates, and holds at most what it gains in the whole bucket's fill time.
      */
     private long takeOfShare(@Nullable Heard heard, long nowNanos) {
         Limit limit = key.limit();
@@ -138,7 +139,7 @@ public final class Cell {
                 ? 0
                 : Shares.slots(key, standing.self, heard == null ? standing.members : heard.members());
         if (slots == 0) {
-            // This node is leaving, or others have the shares of so small a bucket. The owner may be back soon.
+            // This node is leaving, or the bucket is too small to give it a share. The owner may return soon.
             return nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(LOOK_AGAIN_NANOS);
         }
         double exact = slots * 1e9 / limit.ratePerSecond();
@@ -152,7 +153,7 @@ public final class Cell {
             long empty = later(seen, later(wakes, fullSince));
             long next = empty + interval;
             if (nowNanos - next < 0) {
-                // A share that has just woken is empty whatever the client did, and the owner may be back soon.
+                // A newly active share is empty whatever the client did, and the owner may return soon.
                 boolean isFirst = seen - wakes <= 0 && next - nowNanos < WORTH_WAITING_NANOS;
                 return isFirst || nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(next - nowNanos);
             }
@@ -173,12 +174,12 @@ public final class Cell {
         return -2 - Math.min(Math.max(0, resetNanos), MAX_RESET_NANOS);
     }
 
-    /** How long a denied request should wait before it asks again. */
+    /** The retry delay encoded in a denial. */
     public static long resetNanos(long denial) {
         return -2 - denial;
     }
 
-    /** Ends the cell: what still holds it finds nothing in it. */
+    /** Closes the cell, so that stale references find no tokens. */
     void close() {
         SHARE_EMPTY.setVolatile(this, CLOSED);
     }

@@ -6,9 +6,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cells of one limit, by the bytes of their keys: open addressing with linear probing. Loops look up without locks
- * and without allocation; one thread, the control side, adds and sweeps. What a loop does not see yet it takes for
- * unknown, and asks.
+ * The cells of one limit by key bytes, using open addressing with linear probing. Loops read without locks or
+ * allocation; only the control side adds and sweeps. A loop treats an entry that is not yet visible as a miss and
+ * waits.
  */
 public final class CellTable {
     private static final int MIN_SIZE = 64;
@@ -29,7 +29,7 @@ public final class CellTable {
         return limit;
     }
 
-    /** Any thread. Null when the node holds nothing of this key. */
+    /** Any thread. Null if the node has no cell for this key. */
     public @Nullable Cell find(byte[] bytes, int start, int end) {
         long hash = BucketKey.hash(seed, bytes, start, end);
         AtomicReferenceArray<@Nullable Cell> now = cells;
@@ -42,7 +42,7 @@ public final class CellTable {
         }
     }
 
-    /** Control side only; keeps {@code bytes}. */
+    /** Control side only; takes ownership of {@code bytes}. */
     Cell add(byte[] bytes, long nowNanos) {
         BucketKey key = BucketKey.of(limit, bytes);
         Cell cell = new Cell(key, book.owner(key.partition()), book, nowNanos);
@@ -54,7 +54,7 @@ public final class CellTable {
         return cell;
     }
 
-    /** Control side only. Closes and forgets those; returns how many. */
+    /** Control side only. Closes and removes matching cells; returns their number. */
     int sweep(Predicate<Cell> idle) {
         int[] closed = {0};
         forEach(cell -> closed[0] += idle.test(cell) ? 1 : 0);

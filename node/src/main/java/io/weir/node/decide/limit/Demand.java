@@ -1,37 +1,37 @@
 package io.weir.node.decide.limit;
 
 /**
- * How much a node wants of one bucket lately, and what it has asked for. Of the control side only.
+ * A node's recent demand and lease request state for one bucket. Control side only.
  *
- * <p>The demand is a count of arrivals that fades with a time constant of {@link #HORIZON_NANOS}: what a steady stream
- * needs for that long.
+ * <p>Demand is an arrival count that decays with time constant {@link #HORIZON_NANOS}: what a steady stream needs for
+ * that long.
  */
 final class Demand {
     static final long HORIZON_NANOS = 100_000_000;
 
-    /** Requests that wait for an answer to an ask. */
+    /** Client requests waiting for a grant. */
     long waiting;
 
-    /** An ask is out, sent at {@link #askedNanos}. */
+    /** A lease request is outstanding, last sent at {@link #askedNanos}. */
     boolean asking;
 
     long askedNanos;
-    /** When it was sent first. An ask that is repeated stays the same, so that the owner grants it once. */
+    /** When it was first sent. Resends keep this time, so that the owner grants only once. */
     long firstAskedNanos;
-    /** Some ask was sent before. */
+    /** Whether any lease request has been sent. */
     boolean everAsked;
-    /** The owner wants no ask before. */
+    /** The earliest time at which the owner allows another request. */
     long askAfterNanos;
-    /** The newest ask that the owner has answered, by its own sent time. */
+    /** The send time of the newest request that got a reply. */
     long answeredNanos;
-    /** Of the newest lease that was installed. */
+    /** The id of the newest installed lease. */
     long lastLease;
-    /** The lease of which the owner has been told that it is over. */
+    /** The lease last reported to the owner as ended. */
     long toldOver;
-    /** How much of it was returned. */
+    /** The tokens returned from that lease. */
     long toldRest;
 
-    /** What was left of the current lease when it was last looked at. */
+    /** The current lease's remainder at the last check. */
     private long seenLeft;
 
     private double faded;
@@ -47,7 +47,7 @@ final class Demand {
         answeredNanos = nowNanos - 1;
     }
 
-    /** Requests have taken of the current lease down to {@code left}. */
+    /** Records that the current lease is down to {@code left} tokens. */
     void spent(long left) {
         arrivals += Math.max(0, seenLeft - left);
         seenLeft = left;
@@ -64,13 +64,13 @@ final class Demand {
         seenLeft = lease.tokens;
     }
 
-    /** @param deniedEver a count that only rises */
+    /** @param deniedEver a monotonic total */
     void denied(long deniedEver) {
         arrivals += deniedEver - deniedSeen;
         deniedSeen = deniedEver;
     }
 
-    /** What arrives in {@link #HORIZON_NANOS}, estimated. */
+    /** The estimated arrivals within {@link #HORIZON_NANOS}. */
     long expected(long nowNanos) {
         double passed = Math.max(0, nowNanos - fadedNanos);
         faded = faded * Math.exp(-passed / HORIZON_NANOS) + arrivals;

@@ -4,9 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * The right to admit a number of requests until a moment, as its node has it. Loops take tokens by compare-and-set while
- * the control side may empty it at any time; whoever gets a token by {@link #take} has it, whatever happens to the lease
- * afterwards. Times are of the node's own clock.
+ * A node's right to admit a number of requests until a deadline on its own clock. Loops take tokens by compare-and-set,
+ * and the control side may drain it at any time. A token from {@link #take} stays valid whatever happens to the lease.
  */
 final class Lease {
     private static final VarHandle LEFT;
@@ -29,13 +28,13 @@ final class Lease {
     final long askSentNanos;
     final long expiresNanos;
 
-    /** What the bucket had beside all leases when this one was granted. */
+    /** The bucket's unleased tokens at grant time. */
     final long rest;
 
-    /** When half its life is over. */
+    /** The renewal time: half the lifetime. */
     final long askAfterNanos;
 
-    /** A quarter is left. */
+    /** The renewal threshold: a quarter of the tokens. */
     final long askBelow;
 
     private volatile long left;
@@ -56,7 +55,7 @@ final class Lease {
         return nowNanos - expiresNanos < 0;
     }
 
-    /** Takes a token: how many are left then, or {@link #NONE}. */
+    /** Takes a token and returns the remainder, or {@link #NONE}. */
     long take() {
         for (long seen = left; seen > 0; seen = left) {
             if (LEFT.compareAndSet(this, seen, seen - 1)) {
@@ -76,7 +75,7 @@ final class Lease {
         return left;
     }
 
-    /** True once: somebody has to see to the next lease. */
+    /** True for only one caller, which must trigger renewal. */
     boolean callOnce() {
         return !called && CALLED.compareAndSet(this, false, true);
     }

@@ -3,16 +3,16 @@ package io.weir.node.decide.limit;
 import java.util.List;
 
 /**
- * What nodes and owners say to each other. Times named {@code …Sent} are of the sender's clock and only ever come back
- * to it; everything else is a duration. Messages may be lost, late, doubled or out of order.
+ * The protocol between nodes and owners. Times named {@code …Sent} are on the sender's clock and are only echoed back
+ * to it; all others are durations. Messages may be lost, delayed, duplicated or reordered.
  */
 public sealed interface LeaseMessage {
     /**
-     * Node to owner: asks for a lease, and tells what is left of the one it has.
+     * Node to owner: requests a lease and reports the current one's remainder.
      *
      * @param wanted at least 1
-     * @param waiting so many requests wait for it, the next one included; 0 from nodes that do not report it
-     * @param leaseId the lease that the node holds, 0 for none
+     * @param waiting the waiting requests, including the next; 0 from nodes that do not report it
+     * @param leaseId the current lease, or 0
      * @param left the most that it may still spend of that lease
      */
     record Ask(BucketKey key, String node, long wanted, long waiting, long leaseId, long left, long askSent)
@@ -24,15 +24,15 @@ public sealed interface LeaseMessage {
     /**
      * Owner to node.
      *
-     * @param leaseId rises over all incarnations; 0 when nothing was granted
-     * @param tokens 0 when nothing was granted
-     * @param lifeNanos how long the lease lives, from {@code askSent}
-     * @param pauseNanos nothing more is to be had for so long; 0 when asking again at once makes sense; below 0: the node
-     *     asks again after so long, and those that wait go on waiting. Only to nodes that report how many those are
-     * @param askSent from the ask
-     * @param rest what the bucket has beside all leases
+     * <p>A grant with a {@code leaseId} but no tokens is a recall: the node returns that lease's remainder.
      *
-     * <p>With a {@code leaseId} but no tokens it is a recall: the node returns what is left of that lease.
+     * @param leaseId increases across incarnations; 0 if nothing was granted
+     * @param tokens 0 if nothing was granted
+     * @param lifeNanos the lifetime, from {@code askSent}
+     * @param pauseNanos positive: no more tokens for this long; 0: the node may retry at once; negative: retry after
+     *     this long and keep requests waiting (only for nodes that report their waiting count)
+     * @param askSent echoed from the request
+     * @param rest the bucket's unleased tokens
      */
     record Grant(
             BucketKey key,
@@ -56,12 +56,12 @@ public sealed interface LeaseMessage {
     /**
      * Owner to member.
      *
-     * @param fenced the owner only looks whether the member is there: it grants nothing, the member keeps its share
-     * @param report the owner is new: the member tells what it holds
-     * @param pingSent comes back in the pong
-     * @param echo the member's own time from its last pong, {@link Long#MIN_VALUE} when none has arrived
-     * @param lagNanos by how much a majority was last known to be in touch earlier than the echoed pong came
-     * @param members all that may have a share
+     * @param fenced a liveness check only: the owner grants nothing and the member keeps its share
+     * @param report the owner is new, so the member reports its leases
+     * @param pingSent echoed in the pong
+     * @param echo the member's time from its last pong; {@link Long#MIN_VALUE} if none
+     * @param lagNanos how long before the echoed pong arrived a majority was last known to be in contact
+     * @param members all members that may have a share
      */
     record Ping(
             int partition,
@@ -81,11 +81,11 @@ public sealed interface LeaseMessage {
     /**
      * Member to owner. The member has dropped its share, unless the ping was fenced.
      *
-     * @param awake the share was awake at some time in the last T3
-     * @param awakeNanos for so long at most; 0 when that is not known
-     * @param retired the member is leaving and will never wake a share again
-     * @param pongSent comes back in the next ping
-     * @param held what the member may still spend; empty unless asked for a report
+     * @param awake the share was active at some time in the last T3
+     * @param awakeNanos for at most this long; 0 if unknown
+     * @param retired the member is leaving and will never activate a share again
+     * @param pongSent echoed in the next ping
+     * @param held the member's live leases; empty unless a report was requested
      */
     record Pong(
             int partition,

@@ -4,8 +4,8 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.WhenOwnerLost;
 
 /**
- * The numbers of one rate limit. They are part of a bucket's name: a revision that changes them begins new buckets, one
- * that does not change them goes on with the old.
+ * The parameters of a rate limit. They are part of a bucket's identity, so a revision starts new buckets only if it
+ * changes them.
  *
  * @param ratePerSecond tokens per second, above 0
  * @param burst capacity in tokens, at least 1
@@ -20,7 +20,7 @@ public record Limit(String name, double ratePerSecond, long burst, WhenOwnerLost
         return (long) Math.min(Long.MAX_VALUE / 4.0, Math.ceil(burst * 1e9 / ratePerSecond));
     }
 
-    /** Nodes may have woken shares of it. */
+    /** Whether nodes may activate shares of this limit. */
     boolean shared() {
         return whenOwnerLost != WhenOwnerLost.DENY;
     }

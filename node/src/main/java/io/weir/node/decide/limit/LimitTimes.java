@@ -3,17 +3,17 @@ package io.weir.node.decide.limit;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
- * The durations that owners and nodes agree on, in nanoseconds. Clocks of two machines run at rates that differ by up to
- * {@link #longer 2.5 %}; whoever must be the later one counts that on top.
+ * Protocol durations in nanoseconds. Clock rates may differ by up to {@link #longer 2.5 %}; the side that must act
+ * later adds that margin.
  *
- * @param lease L: the longest life of a lease, from when the node asked
+ * @param lease L: the maximum lease lifetime, from the node's request
  * @param ping how often an owner pings each member
- * @param silent T1: a member is silent when the last ping it answered was sent so long ago
- * @param wake T2, above T1: a node that has received no ping for so long wakes its share
- * @param shareEnd T3: a share ends so long after its node was last known to be in touch with a majority through its owner
- * @param fence F: an owner that no majority has answered for so long stops granting
- * @param confirmed a share goes on for so long after a majority has confirmed that its node is a member
- * @param askAgain a node repeats an ask that got no answer after this
+ * @param silent T1: a member is silent when its last acknowledged ping was sent this long ago
+ * @param wake T2, above T1: a node activates its share after this long without a ping
+ * @param shareEnd T3: a share ends this long after its node's last known majority contact through the owner
+ * @param fence F: an owner stops granting after this long without replies from a majority
+ * @param confirmed how long a share continues after a majority confirmed its node's membership
+ * @param askAgain the resend interval for lease requests
  */
 public record LimitTimes(
         long lease, long ping, long silent, long wake, long shareEnd, long fence, long confirmed, long askAgain) {
@@ -31,17 +31,17 @@ public record LimitTimes(
             MILLISECONDS.toNanos(500),
             MILLISECONDS.toNanos(100));
 
-    /** An ask without a reply is given up after this, and another one sent: its lease would be half over. */
+    /** After this long without a reply a request is replaced, since its lease would be half over. */
     long askAnew() {
         return lease / 2;
     }
 
-    /** What {@code nanos} on another machine's clock may last on this one at most. */
+    /** The longest that {@code nanos} on another machine's clock can last on this one. */
     static long longer(long nanos) {
         return nanos + nanos / 40;
     }
 
-    /** What {@code nanos} on another machine's clock last on this one at least. */
+    /** The shortest that {@code nanos} on another machine's clock can last on this one. */
     static long shorter(long nanos) {
         return nanos - nanos / 40;
     }

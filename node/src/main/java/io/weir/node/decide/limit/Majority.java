@@ -2,7 +2,7 @@ package io.weir.node.decide.limit;
 
 import java.util.Arrays;
 
-/** Finds the moment at which a majority was last heard: the latest that more than half of the members have reached. */
+/** Finds the latest time since which more than half of the members have been in contact. */
 final class Majority {
     private final long[] ages;
     private final int needed;
@@ -15,12 +15,12 @@ final class Majority {
         this.nowNanos = nowNanos;
     }
 
-    /** A member was in touch then. */
+    /** Adds one member's last contact time. */
     void add(long nanos) {
         ages[count++] = nowNanos - nanos;
     }
 
-    /** How long ago; {@link Long#MAX_VALUE} when there was none yet. */
+    /** The time since majority contact; {@link Long#MAX_VALUE} if there was none. */
     long age() {
         if (count < needed) {
             return Long.MAX_VALUE;

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The members as one owner knows them, and those that are gone while their shares may still be awake. The owner itself
- * is one of them: it pings its own node, too.
+ * One owner's view of the members, including departed ones whose shares may still be active. The owner's own node is
+ * included and pinged too.
  */
 final class MemberList {
     private final String self;
@@ -35,14 +35,14 @@ final class MemberList {
     }
 
     private MemberWatch watch(String member, long nowNanos) {
-        // An owner before this one may have pinged a member that this node gets to know only now.
+        // An earlier owner may have pinged a member that is new to this node.
         boolean maybeKnown = !first && nowNanos - begunNanos < LimitTimes.longer(times.shareEnd());
         return maybeKnown
                 ? new MemberWatch(member, current, times, nowNanos)
                 : MemberWatch.unpinged(member, current, times, nowNanos);
     }
 
-    /** @param members with the time from which on each may have been pinged */
+    /** @param members each with the earliest time it may have been pinged */
     void set(Map<String, Long> members, long nowNanos) {
         Set<String> next = Set.copyOf(members.keySet());
         if (next.equals(current)) {
@@ -97,7 +97,7 @@ final class MemberList {
         }
     }
 
-    /** It fell silent before this, and is not known to have been heard since. */
+    /** Whether it fell silent before this time, with no known reply since. */
     boolean wasSilent(String member, long nowNanos) {
         MemberWatch watch = watches.get(member);
         return watch != null && (silent.contains(member) || watch.isSilent(nowNanos));
@@ -108,7 +108,7 @@ final class MemberList {
         return watch != null && watch.hasAnswered();
     }
 
-    /** @param leasesKnown nothing is to be heard from one that is leaving: it has no share, and its leases are known */
+    /** @param leasesKnown a leaving member need not reply: it has no share and its leases are known */
     boolean allAnswered(boolean leasesKnown) {
         for (MemberWatch watch : watches.values()) {
             boolean needless = watch.isGone() || leasesKnown && watch.isRetired();
@@ -119,7 +119,7 @@ final class MemberList {
         return true;
     }
 
-    /** How long ago the ping was sent by which a majority, this node included, was last in touch. */
+    /** The age of the latest ping acknowledged by a majority, including this node. */
     long majorityAge(long nowNanos) {
         Majority majority = new Majority(current.size(), nowNanos);
         for (String member : current) {
@@ -134,8 +134,8 @@ final class MemberList {
     }
 
     /**
-     * By how much a majority was last known to be in touch earlier than the member's last pong came; T3 at most. A share
-     * that counts T3 from that pong less this ends before a majority without its node can have removed it.
+     * How long before the member's last pong a majority was last known to be in contact; at most T3. A share that ends
+     * T3 minus this lag after that pong ends before a majority can have removed its node.
      */
     long lag(String member, long nowNanos) {
         MemberWatch watch = watches.get(member);
@@ -146,7 +146,7 @@ final class MemberList {
         return Math.max(0, age - (nowNanos - watch.contactHeard()));
     }
 
-    /** A lease of this life, by a node's clock, ends before any share wakes that is not deducted. */
+    /** The longest lease lifetime, on a node's clock, that ends before any undeducted share can activate. */
     long lifeBeforeAnyWakes(long nowNanos) {
         long life = Long.MAX_VALUE;
         for (MemberWatch watch : watches.values()) {
@@ -187,7 +187,7 @@ final class MemberList {
         return found;
     }
 
-    /** Those whose share may have been awake before they answered the new owner. */
+    /** Members whose share may have been active before they replied to the new owner. */
     List<Timeline.Silent> notSurelyDormant() {
         return watches.values().stream()
                 .filter(watch -> watch.wasAwake() || !watch.hasAnswered() && !watch.isRetired())

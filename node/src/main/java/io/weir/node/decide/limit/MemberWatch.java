@@ -4,20 +4,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What an owner knows of one member: whether it may be living on its share. Times are of the owner's clock.
+ * Tracks whether one member may be using its share. Times are on the owner's clock.
  *
- * <p>A member answers a ping only after it has dropped its share, and wakes it no sooner than T2 after the last ping it
- * received. So it has none until T2 after the owner sent the last ping that was answered; the owner stops relying on
- * that after T1.
+ * <p>A member drops its share before replying to a ping, and activates it no sooner than T2 after the last ping
+ * received. So it has none until T2 after the last acknowledged ping was sent; the owner stops relying on that after
+ * T1.
  */
 final class MemberWatch {
     private final String name;
     private final LimitTimes times;
     private final long begunNanos;
     private Set<String> told;
-    /** Whether {@link #sureNanos} means anything. */
+    /** Whether {@link #sureNanos} is valid. */
     private boolean known;
-    /** Surely without a share at this time; until T2 later. */
+    /** The member has no share from this time until T2 later. */
     private long sureNanos;
 
     private boolean contacted;
@@ -31,7 +31,7 @@ final class MemberWatch {
     private boolean gone;
     private long goneNanos;
 
-    /** A member of which nothing is known: an earlier owner may have left it to its share. */
+    /** A member in an unknown state: its share may be active from an earlier owner. */
     MemberWatch(String name, Set<String> members, LimitTimes times, long nowNanos) {
         this.name = name;
         this.told = members;
@@ -40,7 +40,7 @@ final class MemberWatch {
         this.contactHeardNanos = nowNanos;
     }
 
-    /** A member that no owner of this partition has ever pinged: it can have no share before it hears one. */
+    /** A member never pinged by an owner of this partition. It can have no share before its first ping. */
     static MemberWatch unpinged(String name, Set<String> members, LimitTimes times, long nowNanos) {
         MemberWatch watch = new MemberWatch(name, members, times, nowNanos);
         watch.known = true;
@@ -57,7 +57,7 @@ final class MemberWatch {
         return told;
     }
 
-    /** The members are others now; this one may not know yet. */
+    /** Applies a membership change that this member may not have seen yet. */
     void membersChanged(Set<String> members) {
         told = told.stream().filter(members::contains).collect(Collectors.toUnmodifiableSet());
     }
@@ -75,7 +75,7 @@ final class MemberWatch {
         }
     }
 
-    /** Returns whether this is news. */
+    /** Records a reply and returns whether it changed the state. */
     boolean answered(long sentNanos, boolean wasAwake, long wasAwakeNanos) {
         if (!answered) {
             awake = wasAwake;
@@ -109,12 +109,12 @@ final class MemberWatch {
         return gone;
     }
 
-    /** Has answered this incarnation, or needs not. */
+    /** Whether it has replied to this incarnation, or does not need to. */
     boolean hasAnswered() {
         return answered;
     }
 
-    /** Its share was awake before it answered the new owner. */
+    /** Whether its share was active before it replied to the new owner. */
     boolean wasAwake() {
         return awake;
     }
@@ -124,25 +124,25 @@ final class MemberWatch {
         return known ? wakesAfter() - LimitTimes.longer(times.lease()) : nowNanos - Timeline.LONG_AGO;
     }
 
-    /** The same for the time before it answered a new owner that began at {@code begunNanos}. */
+    /** Like {@link #gainsFrom}, for the time before it replied to an owner that began at {@code begunNanos}. */
     long gainedFrom(long begunNanos) {
         return begunNanos - (answered && awakeNanos > 0 ? LimitTimes.longer(awakeNanos) : Timeline.LONG_AGO);
     }
 
-    /** From when on it may be living on its share, unless it answers before. */
+    /** When it may start using its share, unless it replies first. */
     long silentFrom() {
         return known ? sureNanos + times.silent() : begunNanos;
     }
 
-    /** Its share may be awake now. */
+    /** Whether its share may be active now. */
     boolean isSilent(long nowNanos) {
         return !retired && nowNanos - silentFrom() >= 0 && !(gone && nowNanos - shareOver() >= 0);
     }
 
-    /** For a member that is gone: when its share has ended for sure. */
+    /** When a departed member's share has certainly ended. */
     long shareOver() {
         long byContact = contactHeardNanos + LimitTimes.longer(times.shareEnd());
-        // Who confirms may have looked a ping or two ago.
+        // A confirming node's view may be one or two pings old.
         long byConfirmation = goneNanos + LimitTimes.longer(times.confirmed() + 2 * times.ping());
         return byContact - byConfirmation > 0 ? byContact : byConfirmation;
     }
@@ -152,7 +152,7 @@ final class MemberWatch {
         return known && !retired && !(gone && nowNanos - shareOver() >= 0);
     }
 
-    /** No share of this member can be awake before this; only for one of which something is known. */
+    /** The earliest time its share can be active. Valid only if the member's state is known. */
     long wakesAfter() {
         return sureNanos + LimitTimes.shorter(times.wake());
     }

@@ -20,24 +20,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's side of all limits: what it holds, and when it asks for more; {@link Owners} tells whether it lives on its shares.
- * One thread, the control side, calls everything except {@link #table}, {@link CellTable#find} and {@link Cell#admit}, which
- * any loop may call.
+ * A node's side of all limits: its leases and when to request more. {@link Owners} tracks whether shares are active.
+ * Only the control side may call it, except {@link #table}, {@link CellTable#find} and {@link Cell#admit}, which any
+ * loop may call.
  */
 public final class NodeBook {
-    /** Beyond this, keys that nobody has used lately have to go before new ones are taken. */
+    /** At this size, idle keys must be evicted before new ones are added. */
     private static final int MAX_CELLS = 200_000;
 
-    /** A key that was not asked for so long is forgotten. */
+    /** A key is evicted after this long without a request. */
     private static final long IDLE_NANOS = 3_000_000_000L;
 
     /**
-     * A lease ahead of need must be worth so many requests; below that the owner decides each. So keys with few
-     * requests, and buckets that are small for the cluster, are decided in one place.
+     * The minimum size of a prefetched lease; below it the owner decides each request. So rarely used keys, and buckets
+     * that are small for the cluster, are decided centrally.
      */
     private static final long MIN_AHEAD = 4;
 
-    /** A denial is remembered for so long at most; the owner may have got tokens back. */
+    /** The longest a denial is cached, since tokens may be returned to the owner. */
     private static final long MAX_DENIAL_NANOS = 1_000_000_000;
 
     private final Standing standing;
@@ -67,7 +67,7 @@ public final class NodeBook {
         return tables.computeIfAbsent(limit, unknown -> new CellTable(unknown, this));
     }
 
-    /** The cell of a key, made when it is new; null when there is no room. Keeps {@code bytes}. */
+    /** Gets or creates a key's cell; null if at capacity. Takes ownership of {@code bytes}. */
     public @Nullable Cell cell(CellTable table, byte[] bytes, long nowNanos) {
         Cell known = table.find(bytes, 0, bytes.length);
         if (known != null || cells >= MAX_CELLS) {
@@ -77,18 +77,18 @@ public final class NodeBook {
         return table.add(bytes, nowNanos);
     }
 
-    /** So many more requests wait for tokens of this cell. */
+    /** Adds waiting requests to the cell. */
     public void await(Cell cell, long count) {
         cell.demand.waiting += count;
         calls.add(cell);
     }
 
-    /** Requests have been answered that waited. */
+    /** Removes waiting requests that have been decided. */
     public void answered(Cell cell, long count) {
         cell.demand.waiting -= count;
     }
 
-    /** What is to be sent to owners now, because of calls from loops, waiting requests, replaced leases. */
+    /** Processes signals from loops, waiting requests and replaced leases. Returns the messages for owners. */
     public List<LeaseMessage> attend(long nowNanos) {
         for (Cell cell = calls.poll(); cell != null; cell = calls.poll()) {
             attend(cell, nowNanos);
@@ -128,7 +128,7 @@ public final class NodeBook {
                 && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
     }
 
-    /** A key not asked for lately: what is waiting. Another one: what will be needed soon. */
+    /** The lease size to request: the waiting count for a cold key, otherwise the expected demand. */
     private long wanted(Cell cell, long left, long nowNanos) {
         Demand demand = cell.demand;
         boolean lately = demand.everAsked && nowNanos - demand.askedNanos < times.lease();
@@ -137,7 +137,7 @@ public final class NodeBook {
         return Math.min(cell.key.limit().burst(), Math.max(demand.waiting, ahead) - left);
     }
 
-    /** All nodes together lease at most a quarter of the bucket ahead of need: what is leased does not refill. */
+    /** All nodes together prefetch at most a quarter of the bucket, because leased capacity does not refill. */
     private long ahead(Limit limit, long expected) {
         long most = limit.burst() / (4L * Math.max(1, standing.members.size()));
         long ahead = Math.min(expected, most);
@@ -170,7 +170,7 @@ public final class NodeBook {
         }
     }
 
-    /** An owner's answer. Returns the cell if it is known here and the answer was news. */
+    /** Handles a grant. Returns the cell if it exists and the grant was new. */
     public @Nullable Cell granted(Grant grant, long nowNanos) {
         CellTable table = tables.get(grant.key().limit());
         byte[] bytes = grant.key().bytes();
@@ -191,7 +191,7 @@ public final class NodeBook {
         return null;
     }
 
-    /** The owner needs what this node holds. A lease whose grant has not arrived yet is returned as a whole. */
+    /** Handles a recall. A lease whose grant has not arrived yet is returned in full. */
     private void recalled(Cell cell, long leaseId) {
         Demand demand = cell.demand;
         Lease lease = cell.lease;
@@ -233,7 +233,7 @@ public final class NodeBook {
         return true;
     }
 
-    /** Ids rise, so a doubled grant is recognised, and one that was overtaken. */
+    /** Increasing ids reveal duplicated and reordered grants. */
     private boolean install(Cell cell, Grant grant, long nowNanos) {
         if (grant.tokens() == 0 || grant.leaseId() <= cell.demand.lastLease) {
             return false;
@@ -251,7 +251,7 @@ public final class NodeBook {
         return true;
     }
 
-    /** What was left of the lease. */
+    /** Ends the lease and returns its remainder. */
     private long end(Cell cell, Lease lease, long nowNanos) {
         long rest = lease.drain();
         if (lease.id == cell.demand.lastLease) {
@@ -263,7 +263,7 @@ public final class NodeBook {
         return rest;
     }
 
-    /** Repeats asks that got no answer, returns leases that end soon. Every few dozen milliseconds; then attend. */
+    /** Resends requests and returns expiring leases. Call every few dozen milliseconds, then call {@link #attend}. */
     public void tick(long nowNanos) {
         while (!installed.isEmpty() && !keeps(installed.peek(), nowNanos)) {
             installed.remove();
@@ -275,25 +275,25 @@ public final class NodeBook {
         }
     }
 
-    /** What is left a fifth of its life before its end goes back, so that it arrives while it still counts. */
+    /** Returns the remainder when a fifth of the lifetime is left, so that it arrives before expiry. */
     private boolean keeps(Installed one, long nowNanos) {
         if (nowNanos - (one.lease().expiresNanos - times.lease() / 5) < 0) {
             return one.cell().lease == one.lease();
         }
         if (one.cell().lease == one.lease() && end(one.cell(), one.lease(), nowNanos) > 0) {
-            one.cell().denyUntilNanos = nowNanos; // there is something to be had now, whatever the owner said before
+            one.cell().denyUntilNanos = nowNanos; // the returned tokens override an earlier denial
         }
         return false;
     }
 
-    /** Forgets the cells of keys that nobody uses. Every second or so. */
+    /** Evicts idle cells. Call about once a second. */
     public void forgetIdle(long nowNanos) {
         for (CellTable table : tables.values()) {
             cells -= table.sweep(cell -> isIdle(cell, nowNanos));
         }
     }
 
-    /** While the owner is missing nothing is forgotten: a cell knows what was spent of the share. */
+    /** Cells are not evicted while the owner is missing, because they track share usage. */
     private boolean isIdle(Cell cell, long nowNanos) {
         Demand demand = cell.demand;
         Lease lease = cell.lease;
@@ -305,7 +305,7 @@ public final class NodeBook {
                 && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
     }
 
-    /** Hears an owner. The share is dropped before the pong exists. Empty for an owner that is outdated. */
+    /** Handles a ping, dropping the share before creating the pong. Empty if the owner is outdated. */
     public Optional<Pong> ping(Ping ping, long nowNanos) {
         if (!owners.hear(ping, nowNanos)) {
             return Optional.empty();
@@ -325,12 +325,12 @@ public final class NodeBook {
         return found;
     }
 
-    /** All members that this node sees, those that are only joining among them. */
+    /** Sets the members that this node sees, including joining ones. */
     public void members(Collection<String> members) {
         owners.members(Set.copyOf(members));
     }
 
-    /** A majority has confirmed, on a question sent then, that this node is a member. */
+    /** Records that a majority confirmed membership in reply to a ping sent at {@code sentNanos}. */
     public void confirmed(long sentNanos) {
         if (!standing.confirmed || sentNanos - standing.confirmedNanos > 0) {
             standing.confirmedNanos = sentNanos;
@@ -338,7 +338,7 @@ public final class NodeBook {
         }
     }
 
-    /** This node is leaving: it never lives on a share again, and tells so in each pong. */
+    /** Marks this node as leaving. It never uses a share again and reports that in each pong. */
     public void retire() {
         standing.retired = true;
     }
@@ -347,15 +347,15 @@ public final class NodeBook {
         return standing.retired;
     }
 
-    /** Partitions whose owner was heard once and is missing now. Any thread. */
+    /** Partitions whose owner has pinged before and is now missing. Any thread. */
     public List<Integer> lost(long missingNanos, long nowNanos) {
         return owners.lost(missingNanos, nowNanos);
     }
 
     /**
-     * One partition of each group in which no owner has ever been heard, {@code max} at most. Any thread.
+     * One partition from each group that has never sent a ping, at most {@code max}. Any thread.
      *
-     * @param group so many partitions in a row are placed together
+     * @param group the number of consecutive partitions placed together
      */
     public List<Integer> unheard(int group, int max) {
         return owners.unheard(group, max);

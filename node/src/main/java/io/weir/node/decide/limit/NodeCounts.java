@@ -2,7 +2,7 @@ package io.weir.node.decide.limit;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a {@link NodeBook} has done, ever. Thread-safe. */
+/** Cumulative counters of a {@link NodeBook}. Thread-safe. */
 public final class NodeCounts {
     final LongAdder asks = new LongAdder();
     final LongAdder grants = new LongAdder();
@@ -13,7 +13,7 @@ public final class NodeCounts {
     final LongAdder byShare = new LongAdder();
     final LongAdder isolated = new LongAdder();
 
-    /** Asks sent to owners. */
+    /** Lease requests sent to owners. */
     public long asks() {
         return asks.sum();
     }
@@ -28,12 +28,12 @@ public final class NodeCounts {
         return tokens.sum();
     }
 
-    /** Answers that said that nothing more is to be had for a while. */
+    /** Replies reporting that no tokens are available for a while. */
     public long refusals() {
         return refusals.sum();
     }
 
-    /** Answers that came too late, twice or from an outdated owner. */
+    /** Replies that were late, duplicated or from an outdated owner. */
     public long ignored() {
         return ignored.sum();
     }
@@ -48,7 +48,7 @@ public final class NodeCounts {
         return byShare.sum();
     }
 
-    /** Those of {@link #byShare} that the others may not have counted with, since no majority was in touch. */
+    /** The part of {@link #byShare} admitted without majority contact, which other nodes may not have reserved. */
     public long isolated() {
         return isolated.sum();
     }

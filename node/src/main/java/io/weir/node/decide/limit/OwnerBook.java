@@ -15,24 +15,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The owner of one partition, in one incarnation: its buckets, and what it may hand out of them. Not thread-safe; the
- * caller's clock must not go back.
+ * The state of one incarnation of a partition's owner: its buckets and grants. Not thread-safe; the caller's clock must
+ * be monotonic.
  *
- * <p>An owner that follows another one is recovering at first: it grants nothing until all members have answered it, or
- * until every lease of its predecessor is over. It grants nothing either while it is fenced, that is when no majority of
- * the members has answered a ping sent within F.
+ * <p>A successor starts in recovery and grants nothing until all members have replied or all its predecessor's leases
+ * have expired. It also grants nothing while fenced, that is, when no majority has replied to a ping sent within F.
  */
 public final class OwnerBook {
-    /** Beyond this, new keys are sent away until others have been forgotten. */
+    /** At this size, new keys are rejected until others are evicted. */
     private static final int MAX_BUCKETS = 50_000;
 
-    /** So many leases per incarnation; ids rise over all incarnations. */
+    /** Bits for the lease number within an incarnation, so that ids increase across incarnations. */
     private static final int INCARNATION_SHIFT = 40;
 
-    /** For so long after a new owner has begun, whoever finds a bucket empty waits for a token. */
+    /** For this long after a new owner starts, requests that find a bucket empty wait for a token. */
     private static final long PATIENCE_NANOS = 5_000_000_000L;
 
-    /** The same for a partition's first owner, whose buckets are full: requests have gathered while it was placed, and come all at once. */
+    /** The same for a partition's first owner. Its buckets are full, but requests queued during placement arrive at once. */
     private static final long FIRST_PATIENCE_NANOS = 500_000_000L;
 
     private static final long FULL_NANOS = Long.MAX_VALUE / 4;
@@ -47,11 +46,11 @@ public final class OwnerBook {
     private final long begunNanos;
     private final boolean resumed;
     private Timeline timeline;
-    /** When the owner before had surely stopped, if it did so in peace. */
+    /** The previous owner had stopped by this time, if it stopped gracefully. */
     private long stoppedNanos;
 
     private boolean recovering;
-    /** Since when it grants. */
+    /** When it started granting. */
     private long grantsSince;
 
     private boolean frozen;
@@ -90,7 +89,7 @@ public final class OwnerBook {
         return new OwnerBook(partition, incarnation, times, list, new Timeline(nowNanos - FULL_NANOS), nowNanos);
     }
 
-    /** The owner before has crashed: buckets begin empty once its leases are known or over. */
+    /** After the previous owner crashed: buckets start empty once its leases are known or expired. */
     public static OwnerBook recover(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
         MemberList list = new MemberList(self, members, times, nowNanos, false);
@@ -98,9 +97,9 @@ public final class OwnerBook {
     }
 
     /**
-     * The owner before has stopped in peace and left {@code carry}, which must be of the incarnation just before this.
+     * After a graceful handover. {@code carry} must come from the immediately preceding incarnation.
      *
-     * @param stoppedNanos it had surely stopped by then; buckets are refilled from there
+     * @param stoppedNanos the previous owner had stopped by then; refill starts there
      */
     public static OwnerBook resume(
             Carry carry,
@@ -118,7 +117,7 @@ public final class OwnerBook {
         return book;
     }
 
-    /** The members of the cluster as this node sees them, those that are only joining left out. */
+    /** Sets the members that this node sees, excluding joining ones. */
     public void members(Collection<String> current, long nowNanos) {
         Map<String, Long> since = new HashMap<>();
         current.forEach(member -> since.put(member, nowNanos));
@@ -128,9 +127,10 @@ public final class OwnerBook {
     }
 
     /**
-     * Whether that was news: {@link #membersChanged} follows, after what new members have answered already.
+     * Returns whether membership changed. If so, apply the new members' existing replies, then call {@link
+     * #membersChanged}.
      *
-     * @param current with the time, not in the future, from which on each may have been pinged by this node
+     * @param current each with the earliest time, not in the future, at which this node may have pinged it
      */
     boolean changeMembers(Map<String, Long> current, long nowNanos) {
         if (members.current().equals(current.keySet())) {
@@ -147,7 +147,7 @@ public final class OwnerBook {
         }
     }
 
-    /** What to send to a member, this node included; every {@link LimitTimes#ping}, and at once in the beginning. */
+    /** The ping for a member, including this node. Send at startup and every {@link LimitTimes#ping}. */
     public Ping ping(String member, long nowNanos) {
         long age = members.majorityAge(nowNanos);
         boolean fenced = frozen || age > times.fence() && nowNanos - begunNanos > times.fence();
@@ -177,31 +177,34 @@ public final class OwnerBook {
     }
 
     /**
-     * A member has answered some ping of this node, whatever partition it was about.
+     * Records a member's reply to any ping from this node, for any partition.
      *
-     * @param sentNanos when the ping was sent, by this node's clock
+     * @param sentNanos when the ping was sent, on this node's clock
      * @param pongSent the member's own time
      */
     public void contact(String member, long sentNanos, long heardNanos, long pongSent) {
         members.contact(member, sentNanos, heardNanos, pongSent);
     }
 
-    /** The member is leaving and will never live on its share any more. */
+    /** The member is leaving and will never use its share again. */
     public void retired(String member) {
         members.retired(member);
     }
 
     /**
-     * A member has dropped its share of this partition.
+     * Records that a member dropped its share of this partition.
      *
-     * @param sentNanos when the ping was sent that it answered; not before this incarnation began
-     * @param heardNanos when its answer came after a silence; may be any earlier answer's time since that silence
+     * @param sentNanos when the acknowledged ping was sent; not before this incarnation began
+     * @param heardNanos the arrival time of this or any earlier reply since its last silence
      */
     public void dropped(String member, long sentNanos, long heardNanos) {
         dropped(member, sentNanos, heardNanos, false, 0);
     }
 
-    /** @param awake its share was awake at some time in the last T3, for so long; 0 when that is not known */
+    /**
+     * @param awake whether its share was active within the last T3
+     * @param awakeNanos for how long; 0 if unknown
+     */
     private void dropped(String member, long sentNanos, long heardNanos, boolean awake, long awakeNanos) {
         if (!recovering && members.wasSilent(member, heardNanos)) {
             change(heardNanos);
@@ -224,8 +227,8 @@ public final class OwnerBook {
     }
 
     /**
-     * Empty while the owner may not grant, and while others are asked to return tokens that they hold: the reply is
-     * then among the {@link #others}, or the node asks again.
+     * Empty while the owner may not grant or is recalling tokens. The reply then appears in {@link #others}, or the
+     * node resends.
      */
     public Optional<Grant> ask(Ask ask, long nowNanos) {
         advance(nowNanos);
@@ -241,7 +244,7 @@ public final class OwnerBook {
         return bucket.hasGranted(ask) ? Optional.empty() : decide(bucket, ask, nowNanos);
     }
 
-    /** Sharding holds asks back while it moves a partition, and delivers them together. */
+    /** Detects abandoned requests, which sharding buffers during a partition move and delivers together. */
     private boolean isGivenUp(Ask ask) {
         long echo = members.echo(ask.node());
         return echo != Long.MIN_VALUE && echo - ask.askSent() >= times.askAnew();
@@ -257,7 +260,7 @@ public final class OwnerBook {
         }
         Bucket.Decision decision = bucket.take(ask.node(), ask.wanted(), nowNanos);
         if (decision.pauseNanos() > 0 && ask.left() > 0) {
-            // Asked ahead of need; that is no reason to deny anybody.
+            // A prefetch must not cause denials.
             decision = new Bucket.Decision(decision.tokens(), 0);
         } else if (decision.pauseNanos() > 0
                 && bucket.awaitsReturns(ask.leaseId(), nowNanos, loan -> recall(ask.key(), loan))) {
@@ -284,8 +287,8 @@ public final class OwnerBook {
     }
 
     /**
-     * A new owner may have found less than all that was left, and requests have waited for it that came one by one. More than
-     * what comes within the limit in a second is too many all the same.
+     * A new owner may underestimate its tokens, and requests have queued up while it started. More than one second's
+     * worth at the limit is still excessive.
      */
     private boolean mayBeEmptyByCaution(Ask ask, long nowNanos) {
         Limit limit = ask.key().limit();
@@ -298,7 +301,7 @@ public final class OwnerBook {
     }
 
     private void recall(BucketKey key, Bucket.Loan loan) {
-        // An ask's time that was answered before, or another one in the past: nodes without recalls then ignore it.
+        // Use an already acknowledged or past time, so that nodes without recall support ignore it.
         long past = loan.askSent() == Bucket.Loan.UNKNOWN ? members.echo(loan.node()) : loan.askSent();
         others.add(new Reply(loan.node(), Grant.recall(key, incarnation, loan.id(), past)));
     }
@@ -309,7 +312,7 @@ public final class OwnerBook {
         }
     }
 
-    /** What is to be sent beside the reply to an ask: recalls, and replies to asks that had to wait for returns. */
+    /** Additional messages to send: recalls, and replies to requests that waited for returns. */
     public List<Reply> others() {
         if (others.isEmpty()) {
             return List.of();
@@ -350,7 +353,7 @@ public final class OwnerBook {
         }
     }
 
-    /** Brings everything up to date with the time; every {@link LimitTimes#ping} or so. */
+    /** Advances all state to this time. Call about every {@link LimitTimes#ping}. */
     public void advance(long nowNanos) {
         if (recovering) {
             boolean over = nowNanos - begunNanos >= LimitTimes.longer(times.lease());
@@ -374,7 +377,7 @@ public final class OwnerBook {
         timeline.change(nowNanos, members.silent(nowNanos));
     }
 
-    /** Members fall silent at their own moments, however late that is noticed. */
+    /** Applies each member's silence from the time it began, however late it is noticed. */
     private void change(long nowNanos) {
         for (long next = members.nextChange(nowNanos); next <= 0; next = members.nextChange(nowNanos)) {
             long at = nowNanos + next;
@@ -382,7 +385,7 @@ public final class OwnerBook {
         }
     }
 
-    /** Forgets buckets that would be the same if they were made anew; every second or so. */
+    /** Evicts buckets that are equivalent to new ones. Call about once a second. */
     public void forgetIdle(long nowNanos) {
         advance(nowNanos);
         if (recovering) {
@@ -395,7 +398,7 @@ public final class OwnerBook {
         buckets.values().removeIf(bucket -> bucket.isForgettable(timeline, nowNanos));
     }
 
-    /** Stops granting for good, and hands over. Empty while recovering: then there is nothing to rely on. */
+    /** Stops granting permanently and returns the handover state. Empty during recovery, when it is unreliable. */
     public Optional<Carry> carry(long nowNanos) {
         forgetIdle(nowNanos);
         frozen = true;
@@ -409,17 +412,17 @@ public final class OwnerBook {
                 buckets.values().stream().map(bucket -> bucket.carry(nowNanos)).toList()));
     }
 
-    /** The incarnation is outdated: it grants nothing any more. */
+    /** Stops granting because this incarnation is outdated. */
     public void freeze() {
         frozen = true;
     }
 
-    /** Whether it would answer an ask. */
+    /** Whether it currently replies to lease requests. */
     public boolean serves(long nowNanos) {
         return !frozen && !recovering && members.majorityAge(nowNanos) <= times.fence();
     }
 
-    /** A member of which nothing is known: an earlier owner may have left it to its share. */
+    /** Whether the member has not replied yet, so that its share may be active from an earlier owner. */
     public boolean isUnknown(String member) {
         return !members.hasAnswered(member);
     }
@@ -441,7 +444,7 @@ public final class OwnerBook {
         return members.silentNames(nowNanos);
     }
 
-    /** One bucket, for people and for tests of the invariant. */
+    /** A bucket's state, for operators and invariant tests. */
     public View view(BucketKey key, long nowNanos) {
         advance(nowNanos);
         Bucket bucket = buckets.getOrDefault(key, new Bucket(key, timeline));

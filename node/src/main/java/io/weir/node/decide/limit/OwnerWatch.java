@@ -5,27 +5,27 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of the owner of one partition. Written by the control side, read by loops.
+ * A node's view of one partition's owner. Written by the control side, read by loops.
  *
- * <p>A share needs no switch: it is awake as long as the time lies between its wake and its end, which follow from the
- * last ping. A process that was paused finds it ended when it wakes up.
+ * <p>A share has no on/off flag: it is active between two times derived from the last ping. So a paused process finds
+ * it expired on resuming.
  */
 final class OwnerWatch {
-    /** What was heard last; null before the first ping. */
+    /** The last ping; null before the first. */
     volatile @Nullable Heard heard;
 
-    /** A share has woken and was dropped again, last at {@link #droppedNanos}. */
+    /** Whether a share was active and then dropped, last at {@link #droppedNanos}. */
     private boolean dropped;
 
     private long droppedNanos;
 
-    /** How long it had been awake then, together with the time before if that was within T3. */
+    /** How long it had been active, including an earlier period within T3. */
     private long awakeNanos;
 
     /**
      * @param lastNanos when the last ping was received
-     * @param baseNanos T3 counts from here: the node was then in touch with a majority through the owner
-     * @param members all that may have a share, by the owner's and the node's own view
+     * @param baseNanos the start of T3: the node's last majority contact through the owner
+     * @param members all that may have a share, in the owner's or this node's view
      */
     record Heard(long incarnation, long lastNanos, long baseNanos, Set<String> members) {
         Heard seeing(Set<String> more) {
@@ -35,7 +35,7 @@ final class OwnerWatch {
         }
     }
 
-    /** Control side. The share is dropped, if it was awake. */
+    /** Control side. Records a ping and drops any active share. */
     void hear(Heard next, LimitTimes times) {
         Heard before = heard;
         if (before != null && isLost(before, times, next.lastNanos())) {
@@ -48,8 +48,8 @@ final class OwnerWatch {
     }
 
     /**
-     * Control side. Whether a new owner has to count with the share: it may have been dropped for a ping that the owner
-     * before had sent, or for one whose pong got lost.
+     * Control side. Whether a new owner must account for the share: it may have been dropped for the previous owner's
+     * ping, or for one whose pong was lost.
      */
     boolean wasAwakeLately(LimitTimes times, long nowNanos) {
         return dropped && nowNanos - droppedNanos < times.shareEnd();

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The owners of all partitions, as one node hears them: with that its shares sleep and wake. The control side calls
- * everything but {@link #lost}, which any thread may.
+ * Tracks pings from all partition owners, which activate and deactivate this node's shares. Control side only, except
+ * {@link #lost}.
  */
 final class Owners {
     private final Standing standing;
@@ -31,7 +31,7 @@ final class Owners {
         return watches[partition];
     }
 
-    /** The share is dropped. False: the owner is outdated, and there is nothing to tell it. */
+    /** Records a ping and drops the share. Returns false if the owner is outdated and gets no reply. */
     boolean hear(Ping ping, long nowNanos) {
         OwnerWatch owner = watches[ping.partition()];
         Heard before = owner.heard;
@@ -49,7 +49,7 @@ final class Owners {
         return new Heard(ping.incarnation(), nowNanos, base, union(ping.members()));
     }
 
-    /** One object for all partitions of all owners that tell the same. */
+    /** Reuses one set for all partitions that report the same members. */
     private Set<String> union(List<String> told) {
         Set<String> seen = standing.members;
         if (!lastUnion.containsAll(told) || !lastUnion.containsAll(seen) || isTooLarge(told, seen)) {
@@ -69,7 +69,7 @@ final class Owners {
         return false;
     }
 
-    /** The answer to a ping that was heard. */
+    /** The reply to an accepted ping. */
     Pong pong(Ping ping, List<Held> held, long nowNanos) {
         return new Pong(
                 ping.partition(),
@@ -84,7 +84,7 @@ final class Owners {
                 held);
     }
 
-    /** Shares that are awake learn of new members, too: an owner that begins now deducts as if they knew. */
+    /** Also updates active shares, because a new owner deducts as if they had seen the new members. */
     void members(Set<String> seen) {
         if (seen.equals(standing.members)) {
             return;
@@ -113,7 +113,7 @@ final class Owners {
         return found;
     }
 
-    /** Partitions whose owner was heard once and is missing now. */
+    /** Partitions whose owner has pinged before and is now missing. */
     List<Integer> lost(long missingNanos, long nowNanos) {
         List<Integer> found = new ArrayList<>();
         for (int i = 0; i < watches.length; i++) {

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * How the members answer this node's pings: one pulse for all partitions that it owns, since one ping speaks for all of
- * them. Written by one thread, read by the partitions' own.
+ * Members' replies to this node's pings. Shared by all its partitions, since one ping covers them all. Written by one
+ * thread, read by the partitions.
  */
 public final class Pulse {
     private final String self;
@@ -19,12 +19,12 @@ public final class Pulse {
     private volatile Map<String, Long> members = Map.of();
 
     /**
-     * What is known of one member. Times are of this node's clock, but for {@code pongSent}.
+     * One member's state. Times are on this node's clock, except {@code pongSent}.
      *
-     * @param contactSent the newest ping that it answered was sent then
-     * @param dropped it has answered a ping that was not fenced; the newest of these was sent at {@code droppedSent}
-     * @param runStart it has answered without a silence since then
-     * @param confirms it holds this node for a member, on a ping sent at {@code confirmedSent}
+     * @param contactSent when its newest acknowledged ping was sent
+     * @param dropped it has replied to an unfenced ping, the newest sent at {@code droppedSent}
+     * @param runStart it has replied without a silence since then
+     * @param confirms it confirmed this node's membership for a ping sent at {@code confirmedSent}
      */
     private record Beat(
             long contactSent,
@@ -38,9 +38,9 @@ public final class Pulse {
             boolean retired) {}
 
     /**
-     * A member's answer to a ping.
+     * A member's reply to a ping.
      *
-     * @param member it holds this node for a member
+     * @param member whether it considers this node a member
      */
     public record Answer(String node, long pingSent, long pongSent, boolean fenced, boolean member, boolean retired) {}
 
@@ -50,7 +50,7 @@ public final class Pulse {
         this.begunNanos = nowNanos;
     }
 
-    /** The members, those that are only joining left out. To be called before a new one is pinged. */
+    /** Sets the members, excluding joining ones. Call before pinging a new one. */
     public void members(Collection<String> current, long nowNanos) {
         Map<String, Long> before = members;
         if (before.size() == current.size() && before.keySet().containsAll(current)) {
@@ -59,7 +59,7 @@ public final class Pulse {
         Map<String, Long> next = toMap(current, nowNanos);
         next.replaceAll((member, since) -> before.getOrDefault(member, since));
         members = Map.copyOf(next);
-        // Owners must still learn of one that has left in peace: it has no share any more.
+        // Owners must still learn that a member left gracefully and has no share.
         beats.entrySet()
                 .removeIf(beat -> !next.containsKey(beat.getKey())
                         && !(beat.getValue().retired()
@@ -104,7 +104,7 @@ public final class Pulse {
                 before.retired() || answer.retired());
     }
 
-    /** No majority has answered a ping sent within F: pings are only to look for the members. */
+    /** Whether no majority has replied to a ping sent within F. Pings are then only liveness checks. */
     public boolean isFenced(long nowNanos) {
         return contactAge(nowNanos) > times.fence() && nowNanos - begunNanos > times.fence();
     }
@@ -113,7 +113,7 @@ public final class Pulse {
         return majorityAge(beat -> true, Beat::contactSent, nowNanos);
     }
 
-    /** How long ago the ping was sent on which a majority last confirmed that this node is a member. */
+    /** The age of the latest ping for which a majority confirmed this node's membership. */
     public long confirmedAge(long nowNanos) {
         return majorityAge(Beat::confirms, Beat::confirmedSent, nowNanos);
     }
@@ -149,14 +149,13 @@ public final class Pulse {
     }
 
     /**
-     * Tells an owner what is known by now; before everything else that it does. While it is recovering it hears the
-     * members' answers itself, since they tell what they hold.
+     * Updates an owner with the current state; call before any other operation on it. A recovering owner handles
+     * replies itself, since they report leases.
      *
-     * @param sinceNanos pings sent from then on speak for its partition too
+     * @param sinceNanos pings sent from then on cover its partition
      */
     public void feed(OwnerBook owner, long sinceNanos, long nowNanos) {
-        // Answers first: a change of the members brings the buckets up to date, and whoever has not been heard counts
-        // as silent.
+        // Replies first: a membership change settles the buckets, and members without a reply count as silent.
         feedAnswers(owner, sinceNanos, nowNanos);
         if (owner.changeMembers(members, nowNanos)) {
             feedAnswers(owner, sinceNanos, nowNanos);

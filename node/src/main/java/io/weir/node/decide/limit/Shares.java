@@ -4,11 +4,11 @@ import io.weir.protocol.hash.Rendezvous;
 import java.util.Collection;
 
 /**
- * How a bucket is cut into standing shares: one for each member, but never less than a whole token each. So a bucket
- * smaller than the cluster has shares for its first {@code burst} members in rendezvous order of the key.
+ * Divides a bucket into standing shares: one per member, of at least one token. A bucket smaller than the cluster has
+ * shares only for the first {@code burst} members in the key's rendezvous order.
  *
- * <p>Whoever sees more members gives itself a smaller share, or none: views that differ never add up to more than one
- * bucket, as long as the owner deducts by the smaller view.
+ * <p>A node that sees more members takes a smaller share, or none. So differing views never add up to more than one
+ * bucket, provided that the owner deducts by the smaller view.
  */
 final class Shares {
     private Shares() {}
@@ -19,7 +19,7 @@ final class Shares {
         return slots == 0 ? 0 : 1.0 / slots;
     }
 
-    /** The bucket is cut into so many parts, one of them the member's; 0 when it has none. */
+    /** The number of equal shares, one of which is the member's; 0 if it has none. */
     static int slots(BucketKey key, String member, Collection<String> members) {
         long burst = key.limit().burst();
         if (burst >= members.size()) {

@@ -2,21 +2,21 @@ package io.weir.node.decide.limit;
 
 import java.util.Set;
 
-/** Who this node is in the cluster, as far as standing shares go. Written by the control side, read by loops. */
+/** The membership state that governs this node's standing shares. Written by the control side, read by loops. */
 final class Standing {
     final String self;
     final LimitTimes times;
 
-    /** All members that this node sees, those that are only joining among them. */
+    /** All members that this node sees, including joining ones. */
     volatile Set<String> members = Set.of();
 
-    /** When the question was sent on which a majority last confirmed that this node is a member. */
+    /** The send time of the latest ping for which a majority confirmed membership. */
     volatile long confirmedNanos;
 
-    /** No majority has confirmed it yet. */
+    /** False until a majority has confirmed membership. */
     volatile boolean confirmed;
 
-    /** The node is leaving: its shares stay asleep for good. */
+    /** The node is leaving and never activates a share again. */
     volatile boolean retired;
 
     Standing(String self, LimitTimes times) {
@@ -25,15 +25,15 @@ final class Standing {
     }
 
     /**
-     * Whether the others still count with this node's share of the partition. Beyond that it adds to the limit: the node may
-     * have been removed from the cluster.
+     * Whether other nodes still reserve this node's share of the partition. After that it exceeds the limit, since the
+     * node may have been removed.
      */
     boolean isShareCounted(OwnerWatch.Heard heard, long nowNanos) {
         return nowNanos - (heard.baseNanos() + times.shareEnd()) < 0
                 || confirmed && nowNanos - (confirmedNanos + times.confirmed()) < 0;
     }
 
-    /** No majority has been in touch for T3, after one has been before. */
+    /** Whether majority contact, once established, has been lost for T3. */
     boolean isIsolated(long nowNanos) {
         return confirmed && nowNanos - isolatedSince() >= 0;
     }

@@ -5,27 +5,26 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * When which members were silent, since the owner has begun to serve: what a bucket needs in order to be brought up to
- * date late, also one that nobody has touched yet. A bucket is empty when its timeline begins.
+ * The history of silent members since the owner began serving. Lets buckets, even unused ones, be settled lazily. A
+ * bucket is empty at the start of its timeline.
  */
 final class Timeline {
-    /** Beyond this the oldest are forgotten, and whoever needs them begins empty after them. */
+    /** Beyond this the oldest segments are dropped, and buckets that need them start empty after them. */
     private static final int MAX = 256;
 
     /**
-     * A member that may live on its share.
+     * A member that may be using its share.
      *
-     * @param told the smallest view of the members that it may know
-     * @param gainsFromNanos its share was empty until then, or will be; {@link #LONG_AGO} before the begin if that is not
-     *     known. Earlier than its waking by the life of a lease, so that what is granted now leaves room for what the share
-     *     gains meanwhile
+     * @param told the smallest membership view it may have
+     * @param gainsFromNanos its share is empty until then; {@link #LONG_AGO} before the start if unknown. It precedes
+     *     activation by one lease lifetime, so that current grants leave room for the share's gains
      */
     record Silent(String member, Collection<String> told, long gainsFromNanos) {}
 
-    /** From then on, until the next one, these were silent. */
+    /** The members that were silent from this time until the next segment. */
     record Segment(long fromNanos, List<Silent> silent) {}
 
-    /** Any share has filled since. */
+    /** Long enough for any share to have filled. */
     static final long LONG_AGO = Long.MAX_VALUE / 4;
 
     private final List<Segment> segments = new ArrayList<>();
@@ -34,7 +33,7 @@ final class Timeline {
         segments.add(new Segment(beginNanos, List.of()));
     }
 
-    /** A former owner's, moved to this clock: what was its now is {@code nowNanos} here. */
+    /** Rebases a former owner's timeline, so that its handover time becomes {@code nowNanos}. */
     static Timeline of(List<Carry.Aged> aged, long nowNanos) {
         Timeline timeline = new Timeline(nowNanos);
         timeline.segments.clear();
@@ -73,7 +72,7 @@ final class Timeline {
         return segments.size() > MAX;
     }
 
-    /** Forgets the older half; every bucket must be up to date. */
+    /** Drops the older half; all buckets must be settled first. */
     void shorten() {
         segments.subList(0, segments.size() / 2).clear();
     }
@@ -104,7 +103,7 @@ final class Timeline {
         return end - nowNanos > 0 ? nowNanos : end;
     }
 
-    /** The most tokens that shares may hold at a time of a segment. A share wakes empty and gains at its part of the rate. */
+    /** The most tokens that shares can hold at a time in a segment. A share starts empty and refills at its part of the rate. */
     double held(int index, BucketKey key, long nanos) {
         List<Silent> silent = segments.get(index).silent();
         if (silent.isEmpty() || !key.limit().shared()) {

@@ -1,8 +1,8 @@
 /**
- * Who may admit how much of one rate limit: leases, incarnations, standing shares ({@code docs/limits.md}). Pure: time comes in as
- * nanoseconds of the caller's monotonic clock, messages come in and go out as records. {@code OwnerBook} with its
- * {@code Bucket}s is the owner's side, {@code NodeBook} with its {@code Cell}s a node's; only {@code Cell}, {@code Lease}
- * and {@code CellTable} are touched by event loops. Open {@code Bucket} first.
+ * The distributed rate limit protocol: leases, incarnations and standing shares ({@code docs/limits.md}). Pure: the
+ * caller supplies monotonic nanoseconds, and messages are records. {@code OwnerBook} and {@code Bucket} are the owner's
+ * side, {@code NodeBook} and {@code Cell} the node's. Event loops touch only {@code Cell}, {@code Lease} and {@code
+ * CellTable}. Start with {@code Bucket}.
  */
 @NullMarked
 package io.weir.node.decide.limit;

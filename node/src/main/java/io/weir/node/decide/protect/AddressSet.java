@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.List;
 
-/** Addresses in any of many networks. Immutable; a look-up allocates nothing. */
+/** A set of IP networks. Immutable; lookups do not allocate. */
 public final class AddressSet {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -18,7 +18,7 @@ public final class AddressSet {
         v6 = new NetworkTrie(networks.stream().filter(one -> !one.v4()).toList());
     }
 
-    /** @param address 4 or 16 bytes; an IPv4 address that is mapped into IPv6 counts as what it is */
+    /** @param address 4 or 16 bytes; an IPv4-mapped IPv6 address counts as IPv4 */
     public boolean contains(byte[] address) {
         if (address.length == 4) {
             return v4.contains((long) (int) INTS.get(address, 0) << 32, 0);

@@ -6,11 +6,11 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;
 
-/** Which pages may read what (Fetch, CORS protocol). Pure; for actual requests it allocates nothing. */
+/** CORS decisions (Fetch, CORS protocol). Pure; does not allocate for non-preflight requests. */
 public final class CorsRules {
     private static final FieldName ORIGIN = FieldName.of("origin");
     private static final FieldName REQUEST_HEADERS = FieldName.of("access-control-request-headers");
-    /** A page that needs more of them does something else. */
+    /** No legitimate preflight lists more header names. */
     private static final int MAX_NAMES = 100;
 
     private final OriginSet origins;
@@ -20,7 +20,7 @@ public final class CorsRules {
     private final FieldName[] headers;
     private final boolean anyHeader;
 
-    /** What becomes of a preflight. */
+    /** The outcome of a preflight. */
     public enum Verdict {
         ALLOWED,
         OTHER_ORIGIN,
@@ -37,12 +37,12 @@ public final class CorsRules {
         headers = policy.headers().stream().map(FieldName::of).toArray(FieldName[]::new);
     }
 
-    /** Whether all origins are allowed, so that answers do not depend on it. */
+    /** Whether all origins are allowed, so that responses do not vary by origin. */
     public boolean everybody() {
         return everybody;
     }
 
-    /** The request's {@code Origin} field if it is allowed, else -1. More than one is none. */
+    /** The index of the {@code Origin} header if allowed; -1 otherwise or if it is repeated. */
     public int allowedOrigin(RequestHead head) {
         int field = head.indexOf(ORIGIN, 0);
         if (field < 0 || head.indexOf(ORIGIN, field + 1) >= 0) {
@@ -52,7 +52,7 @@ public final class CorsRules {
         return allowed ? field : -1;
     }
 
-    /** @param announced what the preflight {@code head} announces */
+    /** @param announced the request announced by the preflight {@code head} */
     public Verdict preflight(RequestHead head, Preflight announced) {
         if (allowedOrigin(head) < 0) {
             return Verdict.OTHER_ORIGIN;

@@ -7,8 +7,8 @@ import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 
 /**
- * Whether a request that changes something was sent by a page of another origin. What browsers say about it, no page can
- * change: {@code Sec-Fetch-Site} (Fetch Metadata), else {@code Origin}, else {@code Referer}. Pure; allocates nothing.
+ * Detects cross-origin state-changing requests from headers that pages cannot forge: {@code Sec-Fetch-Site} (Fetch
+ * Metadata), else {@code Origin}, else {@code Referer}. Pure; does not allocate.
  */
 public final class CsrfRules {
     private static final FieldName SITE = FieldName.of("sec-fetch-site");
@@ -26,13 +26,13 @@ public final class CsrfRules {
     private final OriginSet origins;
     private final boolean require;
 
-    /** What is known of where a request comes from. */
+    /** The result of the origin check. */
     public enum Verdict {
-        /** It may pass. */
+        /** Allowed. */
         FINE,
-        /** Of a page elsewhere. */
+        /** Sent from another origin. */
         FOREIGN,
-        /** Nobody says, and somebody has to. */
+        /** Origin information is required but missing. */
         UNKNOWN
     }
 
@@ -47,8 +47,8 @@ public final class CsrfRules {
     }
 
     /**
-     * @param webSocket whether it is to become a WebSocket: whatever its method says, a page that may send through it
-     *     changes something, and may even read, for browsers do not hold WebSockets to CORS
+     * @param webSocket whether it is a WebSocket upgrade. That counts as unsafe despite its method, because browsers do
+     *     not apply CORS and the page could both send and read
      */
     public Verdict of(RequestHead head, boolean secure, boolean webSocket) {
         if ((SAFE & head.method().bit()) != 0 && !webSocket) {
@@ -111,8 +111,8 @@ public final class CsrfRules {
     }
 
     /**
-     * Whether it is the origin that the request was sent to. A client that came without TLS may have had it up to a proxy
-     * that nobody told us to trust: then {@code https} is its own, too.
+     * Whether it is the request's own origin. On a plaintext connection {@code https} also matches, since an untrusted
+     * proxy may have terminated TLS.
      */
     private static boolean isOwn(RequestHead head, int start, int end, boolean secure) {
         byte[] buffer = head.buffer();
@@ -126,7 +126,7 @@ public final class CsrfRules {
         return end - start > what.length && Octets.same(buffer, start, start + what.length, what);
     }
 
-    /** Whether {@code [start, end)} is the request's host and port; the default port is never spelled in an origin. */
+    /** Whether {@code [start, end)} is the request's host and port. Origins omit the default port. */
     private static boolean isAuthority(RequestHead head, int start, int end, byte[] defaultPort) {
         byte[] buffer = head.buffer();
         int from = head.hostStart();

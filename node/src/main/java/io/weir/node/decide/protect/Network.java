@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A network of addresses. IPv4 stands in the upper 32 bits of {@code high}; an IPv4 address mapped into IPv6 (RFC 4291
- * §2.5.5.2) is an IPv4 address. The bits behind the prefix are zero.
+ * An IP network, with zero host bits. IPv4 occupies the upper 32 bits of {@code high}; IPv4-mapped IPv6 (RFC 4291
+ * §2.5.5.2) counts as IPv4.
  *
- * @param bits length of the prefix: 0 to 32, or to 128
+ * @param bits the prefix length: 0 to 32, or to 128
  */
 public record Network(boolean v4, long high, long low, int bits) {
     private static final int MAPPED_BITS = 96;
@@ -27,7 +27,7 @@ public record Network(boolean v4, long high, long low, int bits) {
         return bits <= 64 ? 0 : -1L << (128 - bits);
     }
 
-    /** {@code 10.0.0.0/8}, {@code ::1}; empty for anything else, also for a prefix that cuts through the mapped range. */
+    /** Parses {@code 10.0.0.0/8} or {@code ::1}. Empty if invalid, or if the prefix cuts through the IPv4-mapped range. */
     public static Optional<Network> parse(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);

@@ -5,18 +5,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Whether a number of up to 128 bits begins with one of many prefixes. A trie of six bits a step, each node two bit sets
- * (which of its 64 ways are covered, which go on) and the place of its first child: a child is found by counting bits
- * (Poptrie: Asai and Ohara, SIGCOMM 2015). Where only one prefix is left, the node is that prefix instead of a path of
- * nodes, so there are about as many nodes as prefixes. Immutable; a look-up allocates nothing.
+ * A prefix set for keys of up to 128 bits (Poptrie: Asai and Ohara, SIGCOMM 2015). Each node consumes six bits and
+ * holds two bitmaps (covered branches, branches with children) and its first child's index; children are found by
+ * population count. A subtree with one prefix collapses into a leaf, so there are about as many nodes as prefixes.
+ * Immutable; lookups do not allocate.
  */
 final class NetworkTrie {
     private static final int STRIDE = 6;
 
-    /** For each node its covered ways and those that go on; both zero: the node is one prefix. */
+    /** Each node's covered and child bitmaps; both are zero for a single-prefix leaf. */
     private long[] ways = new long[16];
 
-    /** For each node its first child, or which prefix it is. */
+    /** Each node's first child index, or a leaf's prefix index. */
     private int[] places = new int[8];
 
     private int nodes;
@@ -40,7 +40,7 @@ final class NetworkTrie {
         places = Arrays.copyOf(places, nodes);
     }
 
-    /** In order; what lies in another network is left out. */
+    /** Sorts the networks and drops those contained in another. */
     private static Network[] withoutCovered(List<Network> networks) {
         Network[] sorted = networks.toArray(Network[]::new);
         Arrays.sort(
@@ -62,7 +62,7 @@ final class NetworkTrie {
                 && ((wide.low() ^ narrow.low()) & Network.lowMask(wide.bits())) == 0;
     }
 
-    /** Node {@code node}, whose first {@code offset} bits lead here, from the prefixes {@code [from, to)}. */
+    /** Builds {@code node} at bit depth {@code offset} from the prefixes {@code [from, to)}. */
     private void fill(int node, int from, int to, int offset) {
         if (to - from == 1) {
             places[node] = from;
@@ -112,7 +112,7 @@ final class NetworkTrie {
         }
     }
 
-    /** The six bits behind the first {@code offset}; zeros follow the last. */
+    /** The six bits at {@code offset}, zero-padded at the end. */
     private static int slot(long high, long low, int offset) {
         long window = offset == 0 ? high : offset < 64 ? high << offset | low >>> (64 - offset) : low << (offset - 64);
         return (int) (window >>> (64 - STRIDE));
@@ -145,7 +145,7 @@ final class NetworkTrie {
                 && ((prefixes[prefix * 2 + 1] ^ low) & Network.lowMask(bits[prefix])) == 0;
     }
 
-    /** How many nodes there are: for those who look after its size. */
+    /** The node count, for size checks. */
     int nodes() {
         return nodes;
     }

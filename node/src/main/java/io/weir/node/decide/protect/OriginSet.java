@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Origins by their bytes, as browsers send them (RFC 6454 §6.2: in lower case, so compared as they are): exact ones, and
- * patterns in which one label is open. Immutable; a look-up allocates nothing.
+ * A set of exact origins and patterns with one wildcard label. Compared bytewise, since browsers send lower case (RFC
+ * 6454 §6.2). Immutable; lookups do not allocate.
  */
 public final class OriginSet {
     private static final String OPEN = "*.";
@@ -15,7 +15,7 @@ public final class OriginSet {
     private final byte[][] slots;
     private final Pattern[] patterns;
 
-    /** {@code https://} and {@code .example.com:8443}. */
+    /** The text around the wildcard, e.g. {@code https://} and {@code .example.com:8443}. */
     private record Pattern(byte[] before, byte[] after) {
         boolean matches(byte[] buffer, int start, int end) {
             int from = start + before.length;
@@ -79,7 +79,7 @@ public final class OriginSet {
         return (hash ^ hash >>> 16) & (slots.length - 1);
     }
 
-    /** Whether {@code buffer[start, end)} is one of them. */
+    /** Whether {@code buffer[start, end)} is in the set. */
     public boolean contains(byte[] buffer, int start, int end) {
         int slot = slot(buffer, start, end);
         while (slots[slot] != null) {

@@ -1,11 +1,11 @@
 package io.weir.node.decide.protect;
 
 /**
- * A rate with a burst, kept as a single number: when the bucket will be full again (the generic cell rate algorithm, ITU-T
- * I.371). Pure; times are monotonic, in nanoseconds, and compared by their difference.
+ * A rate with a burst whose state is one number: when the bucket will be full again (GCRA, ITU-T I.371). Pure; times
+ * are monotonic nanoseconds, compared by difference.
  *
- * @param intervalNanos from one to the next at the rate itself
- * @param burst how many may come at once, at least 1; the product of both fits into a long
+ * @param intervalNanos the time between events at the sustained rate
+ * @param burst at least 1; its product with the interval must fit in a long
  */
 public record Pace(long intervalNanos, int burst) {
     /** @param perSecond above 0 */
@@ -13,12 +13,12 @@ public record Pace(long intervalNanos, int burst) {
         return new Pace(Math.max(1, (long) (1e9 / perSecond)), burst);
     }
 
-    /** Whether one more may come. */
+    /** Whether another event is allowed now. */
     public boolean admits(long fullAt, long now) {
         return later(fullAt, now) - now <= intervalNanos * (burst - 1);
     }
 
-    /** When it will be full, once that one has come. */
+    /** The new state after admitting one event. */
     public long after(long fullAt, long now) {
         return later(fullAt, now) + intervalNanos;
     }

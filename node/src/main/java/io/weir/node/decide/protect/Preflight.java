@@ -6,8 +6,8 @@ import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request that a browser announces by a preflight (Fetch, CORS-preflight request): the same but for its method. A view
- * of the preflight's head, as short-lived as that.
+ * The request announced by a CORS preflight (Fetch): the same head with another method. A view that is valid only as
+ * long as the preflight's head.
  */
 public final class Preflight implements RequestHead {
     private static final FieldName ORIGIN = FieldName.of("origin");
@@ -23,7 +23,7 @@ public final class Preflight implements RequestHead {
         this.method = known(methodText);
     }
 
-    /** Null when {@code head} is no preflight. */
+    /** Null if {@code head} is not a preflight. */
     public static @Nullable Preflight of(RequestHead head) {
         int field = head.method() == Method.OPTIONS ? head.indexOf(REQUEST_METHOD, 0) : -1;
         return field < 0 || head.indexOf(ORIGIN, 0) < 0

@@ -1,6 +1,4 @@
-/**
- * Whether a request may pass, whoever it is from: by its address, its origin, its shape. Pure.
- */
+/** Request checks that do not depend on identity: address, origin and shape. Pure. */
 @NullMarked
 package io.weir.node.decide.protect;
 

@@ -7,17 +7,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a PROXY header out of the first bytes of a connection, strictly: what the specification does not allow is malformed,
- * as a header that two ends read differently is a way to speak for somebody else. Pure.
+ * Parses a PROXY header from a connection's first bytes. Strict, because parsers that disagree would allow address
+ * spoofing. Pure.
  */
 public final class ProxyHeaderReader {
-    /** A longer header of version 2 is malformed; one with all that is in use has some hundred bytes. */
+    /** The version 2 size limit; real headers have a few hundred bytes. */
     public static final int MAX_BYTES = 4096;
 
     private static final byte[] LINE = "PROXY ".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SIGNATURE = {'\r', '\n', '\r', '\n', 0, '\r', '\n', 'Q', 'U', 'I', 'T', '\n'};
 
-    /** Of version 1, with its end. */
+    /** The version 1 limit, including CRLF. */
     private static final int MAX_LINE_LENGTH = 107;
 
     private static final int FIXED = 16;
@@ -32,7 +32,7 @@ public final class ProxyHeaderReader {
 
     private ProxyHeaderReader() {}
 
-    /** @param received all bytes so far, from the first on; those behind a header do not matter */
+    /** @param received all bytes so far; any after the header are ignored */
     public static ProxyReading read(byte[] received) {
         if (begins(received, LINE)) {
             return line(received);
@@ -43,7 +43,7 @@ public final class ProxyHeaderReader {
         return received.length < FIXED ? ProxyReading.Other.MORE : binary(received);
     }
 
-    /** As far as there are bytes. */
+    /** Compares only the bytes received so far. */
     private static boolean begins(byte[] received, byte[] with) {
         int count = Math.min(received.length, with.length);
         return Arrays.equals(received, 0, count, with, 0, count);
@@ -114,7 +114,7 @@ public final class ProxyHeaderReader {
         return new ProxyReading.Complete(named ? named(header, family == TCP4 ? 4 : 16) : ProxyHeader.OWN, length);
     }
 
-    /** Negative: nothing that comes over a stream. */
+    /** Negative if the family is not a stream transport. */
     private static int addressBytes(int family) {
         return switch (family) {
             case UNSPECIFIED -> 0;
@@ -134,7 +134,7 @@ public final class ProxyHeaderReader {
                 number(header, at + 2));
     }
 
-    /** What follows the addresses: kind, length, value; a checksum must be right (§2.2.3 of the specification). */
+    /** Validates the TLVs after the addresses, including any checksum (§2.2.3 of the specification). */
     private static boolean extrasAreGood(byte[] header, int start) {
         int at = start;
         while (at < header.length) {

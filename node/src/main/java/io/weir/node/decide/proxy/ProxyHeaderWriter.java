@@ -27,7 +27,7 @@ public final class ProxyHeaderWriter {
     /**
      * Version 2.
      *
-     * @param name what the client asked for in its TLS; empty: nothing
+     * @param name the client's SNI name; empty if none
      */
     public static byte[] binary(ProxyHeader header, String name) {
         byte[] source = even(header.source(), header.destination());
@@ -45,7 +45,7 @@ public final class ProxyHeaderWriter {
         return out.array();
     }
 
-    /** Both of one family: an IPv4 address beside one of IPv6 is written as that (RFC 4291 §2.5.5.2). */
+    /** Maps an IPv4 address to IPv6 if the other is IPv6 (RFC 4291 §2.5.5.2). */
     private static byte[] even(byte[] address, byte[] other) {
         if (address.length >= other.length) {
             return address;

@@ -1,15 +1,15 @@
 package io.weir.node.decide.proxy;
 
-/** How far a header could be read. */
+/** The result of parsing a header. */
 public sealed interface ProxyReading {
-    /** @param length bytes of the header; what follows belongs to the connection */
+    /** @param length the header size in bytes; the rest is connection data */
     record Complete(ProxyHeader header, int length) implements ProxyReading {}
 
-    /** Why there is none. */
+    /** Results without a header. */
     enum Other implements ProxyReading {
-        /** Not all of it has arrived. */
+        /** More bytes are needed. */
         MORE,
-        /** These bytes begin no header, or one that is not allowed. */
+        /** The header is missing or invalid. */
         MALFORMED
     }
 }

@@ -5,13 +5,11 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 
 /**
- * When an upstream's failed attempts may be tried again: its {@link Retry} settings, compiled so that asking allocates
- * nothing. Immutable.
+ * An upstream's {@link Retry} settings, compiled for allocation-free decisions. Immutable.
  *
- * <p>What was never sent can always be tried again. What was sent may have been acted upon, so it is sent again only if
- * the method is idempotent (RFC 9110 §9.2.2); an answer with a status that counts as a failure is such a case, whatever
- * the status says. The {@link RetryBudget} is asked last, by the caller, so that a refusal for another reason takes no
- * place.
+ * <p>An unsent request is always safe to retry. A sent one may have been processed, so it is retried only if its method
+ * is idempotent (RFC 9110 §9.2.2); this includes every failure status. The caller checks the {@link RetryBudget} last,
+ * so that a retry denied for another reason uses no budget.
  */
 public final class Retries {
     private static final int FIRST_STATUS = 400;
@@ -38,23 +36,22 @@ public final class Retries {
     }
 
     /**
-     * @param failed attempts of this exchange that have failed, this one among them; at least 1
-     * @param sent whether this attempt wrote anything of the request to the endpoint
-     * @param replayable whether the whole body can be sent (again): none of it was taken from the client, or all that
-     *     was taken is kept
-     * @param answerBegun whether anything of an answer was forwarded to the client
+     * @param failed failed attempts, including this one; at least 1
+     * @param sent whether this attempt wrote any of the request
+     * @param replayable whether all body bytes read from the client are still buffered
+     * @param answerBegun whether any of a response was forwarded to the client
      */
     public RetryDecision afterFailure(
             Retry.Condition failure, Method method, int failed, boolean sent, boolean replayable, boolean answerBegun) {
-        // A connection that was never open carried nothing, whatever else is said of the attempt.
+        // A connection that never opened carried nothing, whatever the sent flag is.
         boolean acted = sent && failure != Retry.Condition.CONNECT_FAILURE;
         return decide(isRetried(failure), method, failed, acted, replayable, answerBegun);
     }
 
     /**
-     * For an answer's head that has not been forwarded.
+     * For a response head that has not been forwarded.
      *
-     * @param failed attempts of this exchange that have failed, counting this one; at least 1
+     * @param failed failed attempts, including this one; at least 1
      * @param replayable as for {@link #afterFailure}
      */
     public RetryDecision afterStatus(int status, Method method, int failed, boolean replayable) {
@@ -62,10 +59,8 @@ public final class Retries {
     }
 
     /**
-     * For a gRPC call that ended with this code before anything of an answer came. That calls of a service may be repeated is
-     * what naming the code says: they are all POST.
-     *
-     * @param failed and {@code replayable}: as for {@link #afterStatus}
+     * For a gRPC call that ended with this code before any response data. All calls are POST, so configuring the code
+     * declares them safe to retry. Other parameters are as for {@link #afterStatus}.
      */
     public RetryDecision afterCode(GrpcCode code, int failed, boolean replayable) {
         return decide(isRetried(code), Method.POST, failed, false, replayable, false);
@@ -76,7 +71,7 @@ public final class Retries {
         return onCode[code.number()];
     }
 
-    /** Whether an answer with this status counts as a failure. */
+    /** Whether a response with this status counts as a failure. */
     public boolean isRetried(int status) {
         return status >= FIRST_STATUS && status <= LAST_STATUS && onStatus[status - FIRST_STATUS];
     }

@@ -1,22 +1,21 @@
 package io.weir.node.decide.retry;
 
 /**
- * How many exchanges may be on a retry at once: a share of the active ones, so that retries cannot multiply the load of
- * an upstream which is failing as a whole. One per upstream and event loop, which outlives revisions; plain ints, only
- * on that loop.
+ * Limits concurrent retries to a share of the active exchanges, so that they cannot multiply the load on a failing
+ * upstream. One per upstream and event loop; outlives revisions; confined to that loop.
  */
 public final class RetryBudget {
-    /** A share of few exchanges would be none: so many may always be on a retry. */
+    /** Retries always allowed, since a share of few exchanges would round to zero. */
     public static final int ALWAYS = 3;
 
     private int running;
 
     /**
-     * Takes a place for one retry; {@link #release} gives it back when that attempt is over, however it ended.
+     * Reserves one retry. Call {@link #release} when the attempt ends, with any outcome.
      *
-     * @param budgetPercent the upstream's share now, 0 to 100
-     * @param active exchanges of this upstream on this loop, those on a retry among them
-     * @return whether there was a place
+     * @param budgetPercent 0 to 100
+     * @param active this upstream's exchanges on this loop, including retries
+     * @return whether the budget allowed it
      */
     public boolean acquire(int budgetPercent, int active) {
         long allowed = Math.max(ALWAYS, (long) active * budgetPercent / 100);
@@ -34,7 +33,7 @@ public final class RetryBudget {
         running--;
     }
 
-    /** Retries that run now. */
+    /** Retries in progress. */
     public int running() {
         return running;
     }

@@ -3,15 +3,14 @@ package io.weir.node.decide.retry;
 /** Whether a failed attempt is tried again and, if it is not, the first reason against it. */
 public enum RetryDecision {
     RETRY,
-    /** Something of an answer has been forwarded: the client cannot be told to forget it. */
+    /** Part of a response has already been forwarded. */
     ANSWER_BEGUN,
-    /** The upstream's settings do not count this as a failure to be retried. */
+    /** The upstream is not configured to retry this failure. */
     NOT_CONFIGURED,
-    /** All further attempts were made. */
     NO_ATTEMPTS_LEFT,
-    /** The endpoint may have acted on the request, and doing so twice is not the same as once. */
+    /** The endpoint may have processed a non-idempotent request. */
     NOT_IDEMPOTENT,
-    /** A part of the body is gone: it was taken from the client and not kept. */
+    /** Part of the body was read from the client but not buffered. */
     BODY_GONE;
 
     public boolean isRetry() {

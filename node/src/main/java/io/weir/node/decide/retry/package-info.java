@@ -1,6 +1,4 @@
-/**
- * Whether a failed attempt may be tried again, and how many may be at once. Pure. Open {@code Retries} first.
- */
+/** Retry decisions and budgets. Pure. Start with {@code Retries}. */
 @NullMarked
 package io.weir.node.decide.retry;
 

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route's conditions besides host and path. The order is by specificity, most specific first: more header and query
- * conditions, then methods, then listeners (as {@code RouteTies} of the document's validation has it). Immutable.
+ * A route's conditions other than host and path. Sorted most specific first: by header and query conditions, then
+ * methods, then listeners (matching {@code RouteTies} in configuration validation). Immutable.
  */
 final class Candidate implements Choice, Comparable<Candidate> {
     private static final String[] NO_TEXTS = {};
@@ -26,7 +26,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
     private final FieldTest[] headers;
     private final FieldTest[] query;
 
-    /** @param value null: the field only has to be there */
+    /** @param value null to test only for presence */
     private record FieldTest(FieldName field, byte[] name, byte @Nullable [] value) {
         private static final FieldTest[] NONE = {};
 
@@ -61,7 +61,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
         return list.isEmpty() ? NO_TEXTS : list.toArray(String[]::new);
     }
 
-    /** Zero: any method. Whoever answers GET answers HEAD (RFC 9110 §9.3.2). */
+    /** Zero means any method. GET implies HEAD (RFC 9110 §9.3.2). */
     private static int bits(List<String> methods) {
         int bits = 0;
         for (String method : methods) {
@@ -90,7 +90,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
         return byMethod != 0 ? byMethod : Boolean.compare(other.listeners.length > 0, listeners.length > 0);
     }
 
-    /** Header fields of which it asks for some value. */
+    /** The headers for which it requires a specific value. */
     List<FieldName> valuedHeaders() {
         return Arrays.stream(headers)
                 .filter(test -> test.value != null)
@@ -98,7 +98,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
                 .toList();
     }
 
-    /** The value it asks for; {@code field} is one of {@link #valuedHeaders}. */
+    /** The required value; {@code field} is one of {@link #valuedHeaders}. */
     byte[] valueOf(FieldName field) {
         for (FieldTest test : headers) {
             if (test.value != null && test.field.equals(field)) {
@@ -108,7 +108,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
         throw new IllegalArgumentException("no value of " + field + " is asked for");
     }
 
-    /** The route if all holds. When only the method is another, tells {@code captures} which it would be. */
+    /** Returns the route if all conditions hold. If only the method differs, records the allowed ones in {@code captures}. */
     @Override
     public int choose(RequestHead head, Captures captures) {
         if (!onListener(head) || !hasHeaders(head) || !hasQuery(head)) {

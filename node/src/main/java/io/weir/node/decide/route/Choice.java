@@ -3,8 +3,8 @@ package io.weir.node.decide.route;
 import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.RequestHead;
 
-/** Chooses among the routes of one path, or finds that none of them takes the request. */
+/** Selects among the routes that share a path. */
 interface Choice {
-    /** The route, or {@link RouteTable#NONE}; {@code captures} is told of methods that the path would have had. */
+    /** The route, or {@link RouteTable#NONE}. Allowed methods are recorded in {@code captures}. */
     int choose(RequestHead head, Captures captures);
 }

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Candidates that all ask for some value of one header field, found by that value: what a gateway with a route for each
- * tenant has. Answers what looking at one after the other would answer, also where the field is there several times.
- * Immutable; allocates nothing.
+ * Indexes candidates by the required value of one header, as with a route per tenant. Gives the same result as a linear
+ * scan, even if the header is repeated. Immutable; does not allocate.
  */
 final class FieldIndex implements Choice {
     private static final int[] FREE = new int[0];
@@ -23,7 +22,7 @@ final class FieldIndex implements Choice {
     private final byte[][] values;
     private final int[][] positions;
 
-    /** @param candidates each asks for a value of {@code field}; the earlier one wins */
+    /** @param candidates each requires a value of {@code field}; earlier ones win */
     FieldIndex(FieldName field, List<Candidate> candidates) {
         this.field = field;
         this.candidates = candidates.toArray(Candidate[]::new);

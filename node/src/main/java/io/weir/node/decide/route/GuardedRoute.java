@@ -4,12 +4,11 @@ import io.weir.config.model.PathHandling;
 import java.util.Set;
 
 /**
- * What {@link PathGuards} has to know of a route.
+ * A route's security properties for {@link PathGuards}.
  *
- * @param guards what stands between a client and the route's resources, by name: the more, the stricter
- * @param opens names of what lets in whom other routes keep out (CORS): the fewer, the stricter
- * @param reading what the backends behind it may ignore or decode of a path ({@link PathReading}); -1: there are none, so
- *     that nobody reads the path
+ * @param guards names of restricting policies; more is stricter
+ * @param opens names of permitting policies (CORS); fewer is stricter
+ * @param reading how its backends may normalize a path ({@link PathReading}); -1 if it has none
  */
 public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
     private static final int NO_BACKEND = -1;
@@ -19,13 +18,13 @@ public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
         opens = Set.copyOf(opens);
     }
 
-    /** @param ignored what the backends may make no difference of */
+    /** @param ignored path differences that the backends may ignore */
     public static GuardedRoute forwarding(Set<String> guards, Set<String> opens, Set<PathHandling.Aspect> ignored) {
         return new GuardedRoute(
                 guards, opens, ignored.stream().mapToInt(PathReading::of).reduce(0, (a, b) -> a | b));
     }
 
-    /** Of a route that the gateway answers itself. */
+    /** For a route to which the gateway responds itself. */
     public static GuardedRoute answering(Set<String> guards, Set<String> opens) {
         return new GuardedRoute(guards, opens, NO_BACKEND);
     }
@@ -34,7 +33,7 @@ public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
         return reading != NO_BACKEND;
     }
 
-    /** Whether nobody who passes {@code other} is kept away here alone. */
+    /** Whether this route admits every request that {@code other} admits. */
     boolean isWithin(GuardedRoute other) {
         return other.guards.containsAll(guards) && opens.containsAll(other.opens);
     }

@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Which policies keep requests away, as opposed to those that only shape messages. Names of what is no policy have a
- * space, which no name in a document has.
+ * Identifies the policies that restrict access, as opposed to transforming messages. Synthetic names contain a space,
+ * so they cannot collide with configured ones.
  */
 public final class Guards {
     /** The gateway rejects every request of the route itself. */

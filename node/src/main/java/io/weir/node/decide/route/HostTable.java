@@ -6,9 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts by their bytes: exact ones and wildcards, each in a hash table. The hash runs from the end of the name to its
- * start, so the hashes of all its suffixes come up on the way: one pass finds the exact host and the longest wildcard.
- * Each entry knows the next less specific one. Immutable.
+ * Hash tables of exact and wildcard hosts. Names are hashed right to left, which yields every suffix hash, so one pass
+ * finds the exact host and the longest wildcard. Each entry links to the next less specific one. Immutable.
  */
 final class HostTable {
     static final String ANY = "";
@@ -101,7 +100,7 @@ final class HostTable {
         return found == null ? best : found;
     }
 
-    /** The longest wildcard for {@code buffer[start, end)}, else what holds for any host. */
+    /** The longest wildcard for {@code buffer[start, end)}, or else the catch-all entry. */
     private @Nullable Entry wildcard(byte[] buffer, int start, int end) {
         int hash = 0;
         Entry best = any;

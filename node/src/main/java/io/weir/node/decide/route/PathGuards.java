@@ -18,36 +18,37 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Keeps the policies of a route in force for other spellings of its path. A backend may take {@code /app/ADMIN/x} or
- * {@code /app/admin%2Fx} for {@code /app/admin/x}, while the route table finds {@code /app/**} for it. So the path is looked
- * up once more as each kind of backend may read it ({@link PathReading}). Where that finds a route with guards that the
- * matched one lacks, the stricter route takes the request; where neither has all guards of the other, none does.
+ * Prevents policy bypass through alternative path spellings. A backend may treat {@code /app/ADMIN/x} or {@code
+ * /app/admin%2Fx} as {@code /app/admin/x}, while the route table matches {@code /app/**}. So the path is also looked up
+ * under each backend interpretation ({@link PathReading}). If that finds a route with additional guards, the stricter
+ * route handles the request. If neither has all the other's guards, the path is ambiguous.
  *
- * <p>A route whose own pattern spells the path is what the operator wants for it, whatever other patterns a backend would
- * take for the same. Immutable. A path in small letters without escapes, parameters and slash at its end costs one look at its
- * characters, unless patterns have such themselves.
+ * <p>A route whose pattern spells out the path takes precedence over patterns that a backend would consider equivalent.
+ * Immutable. A lower-case path without escapes, parameters or a trailing slash costs one scan, unless patterns contain
+ * those.
  */
 public final class PathGuards {
-    /** It cannot be told which route's policies hold. */
+    /** It is unclear which route's policies apply. */
     public static final int AMBIGUOUS = -2;
 
-    /** Bytes that are looked up for one request. Beyond that a path is ambiguous: nobody needs so many spellings. */
+    /** The lookup budget per request, in bytes. A path that exceeds it is treated as ambiguous. */
     private static final int MAX_WORK = 32 * 1024;
 
     private final GuardedRoute[] routes;
-    /** Routes for which another reading of their paths can matter. */
+    /** Routes for which another path interpretation can matter. */
     private final BitSet guarded = new BitSet();
-    /** Of these, those where it can matter for paths without any cue. */
+    /** The subset for which it can matter even if the path has no cues. */
     private final BitSet always = new BitSet();
     /** {@link PathReading#cues} of all patterns. */
     private final int patternCues;
-    /** By the bits of a reading that change patterns. */
+    /** Keyed by the interpretation bits that change patterns. */
     private final Map<Integer, Forms> forms = new HashMap<>();
 
     /**
-     * The routes with the forms of their patterns.
+     * A route table of normalized patterns.
      *
-     * @param ties sets of routes whose patterns became one; the table names set {@code i} by the number of routes and {@code i}
+     * @param ties sets of routes whose patterns became equal; the table returns set {@code i} as the route count plus
+     *     {@code i}
      */
     private record Forms(RouteTable table, List<BitSet> ties) {}
 
@@ -73,8 +74,8 @@ public final class PathGuards {
     }
 
     /**
-     * @param table of {@code specs}
-     * @param routes by the numbers that the table answers
+     * @param table built from {@code specs}
+     * @param routes indexed by route number
      */
     public static PathGuards of(RouteTable table, List<RouteSpec> specs, List<GuardedRoute> routes) {
         return new PathGuards(table, specs, routes);
@@ -99,7 +100,10 @@ public final class PathGuards {
         }
     }
 
-    /** Whether it takes one path only, of hosts for which no other pattern comes first: no reading finds another route. */
+    /**
+     * Whether it matches a single path on hosts where no other pattern takes precedence, so that no interpretation
+     * finds another route.
+     */
     private static boolean isAlone(Match match, boolean oneHost) {
         boolean first =
                 oneHost || !match.hosts().isEmpty() && match.hosts().stream().noneMatch(host -> host.startsWith("*"));
@@ -110,7 +114,7 @@ public final class PathGuards {
                 && match.path().indexOf(';') < 0;
     }
 
-    /** Marks routes that take paths which a pattern with capitals, escapes and the like also means to some backend. */
+    /** Marks routes whose paths a backend could equate with a pattern containing upper case, escapes or the like. */
     private void markAlways(List<RouteSpec> specs) {
         TreeMap<String, Set<GuardedRoute>> unusual = new TreeMap<>();
         for (RouteSpec spec : specs) {
@@ -146,7 +150,7 @@ public final class PathGuards {
         return others.stream().anyMatch(other -> !other.isWithin(route));
     }
 
-    /** What all paths of a pattern begin with, in the form that ignores most. */
+    /** The pattern's literal prefix under the most lenient interpretation. */
     private static String beginning(RouteSpec spec) {
         String form = PathReading.form(spec.match().path(), PathReading.COUNT - 1);
         int end = form.endsWith("/**") ? form.length() - 3 : form.length();
@@ -200,10 +204,10 @@ public final class PathGuards {
     }
 
     /**
-     * The route that takes the request: {@code written}, one that is stricter, or {@link #AMBIGUOUS}.
+     * Returns {@code written}, a stricter route, or {@link #AMBIGUOUS}.
      *
-     * @param written what the table answered
-     * @param captures as the table left them; changed where another route is answered
+     * @param written the route that the table matched
+     * @param captures from that match; updated if another route is returned
      */
     public int check(int written, RequestHead head, Captures captures) {
         if (!guarded.get(written)) {
@@ -219,11 +223,11 @@ public final class PathGuards {
             if (stricter == route || stricter == AMBIGUOUS || !routes[stricter].hasBackend()) {
                 return stricter;
             }
-            route = stricter; // has more guards than before, so this comes to an end
+            route = stricter; // terminates, since the guards strictly increase
         }
     }
 
-    /** One that has all guards of {@code route} and more, {@code route} if no reading needs more, or {@link #AMBIGUOUS}. */
+    /** A strictly more guarded route, {@code route} if no interpretation requires one, or {@link #AMBIGUOUS}. */
     private int stricter(int route, int written, int cues, RequestHead head, Captures captures) {
         int start = head.pathStart();
         int end = head.pathEnd();
@@ -263,7 +267,7 @@ public final class PathGuards {
                 : spec.versions().routes();
     }
 
-    /** Takes no notes. */
+    /** Discards captures. */
     private enum Nothing implements Captures {
         NOTED;
 

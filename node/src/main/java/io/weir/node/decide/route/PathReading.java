@@ -11,9 +11,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What backends make of a path. A reading is a set of bits: what the backend ignores or decodes before it looks for the
- * resource. Escapes of characters that are no separators ({@code %40} for {@code @}) are decoded in every reading, for
- * every server does so. Paths that a backend cannot tell apart have the same form under its reading.
+ * Models how backends normalize paths. An interpretation is a bit set of what a backend ignores or decodes. Escaped
+ * non-separators ({@code %40} for {@code @}) are always decoded, as every server does. Paths that a backend treats as
+ * equal have the same normal form.
  */
 final class PathReading {
     /** Letters are compared without regard to case. */
@@ -22,17 +22,17 @@ final class PathReading {
     static final int TRAILING_SLASH = 1 << 1;
     /** {@code %2F} separates segments. */
     static final int SLASH = 1 << 2;
-    /** {@code %5C} does: a backslash is a separator on Windows. */
+    /** {@code %5C} separates segments, as on Windows. */
     static final int BACKSLASH = 1 << 3;
     /** {@code ;x=1} is cut off each segment, before escapes are decoded. */
     static final int PARAMETERS = 1 << 4;
-    /** The same after that, so that {@code %3B} begins parameters and {@code %2F} ends them. */
+    /** Parameters are stripped after decoding, so that {@code %3B} starts them and {@code %2F} ends them. */
     static final int DECODED_PARAMETERS = 1 << 5;
 
-    /** How many readings there are. */
+    /** The number of interpretations. */
     static final int COUNT = 1 << 6;
 
-    /** In {@link #cues}: the path has an escape, so it changes in every reading. */
+    /** In {@link #cues}: the path has an escape, so every interpretation changes it. */
     static final int ESCAPE = 1 << 6;
 
     private static final byte OPEN = 1;
@@ -60,7 +60,7 @@ final class PathReading {
         };
     }
 
-    /** The bits that change the path, and {@link #ESCAPE}. Zero for most: then every backend reads what is written. */
+    /** The bits that would change the path, plus {@link #ESCAPE}. Usually zero, meaning that all backends agree. */
     static int cues(byte[] path, int start, int end) {
         int cues = 0;
         for (int i = start; i < end; i++) {
@@ -72,7 +72,7 @@ final class PathReading {
         return (cues & ~CASE) == 0 ? cues : cues | hidden(path, start, end);
     }
 
-    /** Those behind escapes and parameters. */
+    /** The cues hidden by escapes and parameters. */
     private static int hidden(byte[] path, int start, int end) {
         int cues = 0;
         for (int i = start; i < end; i++) {
@@ -91,11 +91,10 @@ final class PathReading {
     }
 
     /**
-     * The path as one that a backend of this reading cannot tell from it, the same for all such. It stands from {@code
-     * start} on to the end of the array; where nothing but capitals and a slash at the end were changed, each byte is where
-     * it was.
+     * The path's normal form under this interpretation, from {@code start} to the end of the returned array. Byte
+     * offsets are preserved if only case and a trailing slash change.
      *
-     * @param path {@code [start, end)} is normal: its escapes are complete and no segment is {@code ..}
+     * @param path {@code [start, end)} must have complete escapes and no {@code ..} segment
      */
     static byte[] form(byte[] path, int start, int end, int reading) {
         byte[] form = new byte[end];
@@ -144,12 +143,12 @@ final class PathReading {
         return out;
     }
 
-    /** Separators, what begins an escape, and control characters, which {@link #distinct} needs. */
+    /** Separators, the percent sign, and control characters, which {@link #distinct} uses. */
     private static boolean staysEscaped(int value) {
         return value < ' ' || value == '/' || value == '\\' || value == '%';
     }
 
-    /** Braces and stars have a meaning in patterns of routes, whose forms are patterns again. */
+    /** Substitutes braces and stars, because normalized patterns are parsed as patterns again. */
     private static byte distinct(byte character) {
         return switch (character) {
             case '{' -> OPEN;
@@ -172,8 +171,8 @@ final class PathReading {
     }
 
     /**
-     * In UTF-8, also what was ISO 8859-1; without regard to case as the least strict of the usual comparisons (Java and .NET
-     * ignore it by way of the capitals, file systems also ignore how an accented letter is composed).
+     * Converts to UTF-8, also from ISO 8859-1. Folds case like the most lenient common comparison: Java and .NET use
+     * upper case, and file systems also ignore Unicode composition.
      */
     private static byte[] asText(byte[] form, int start, int end, boolean foldsCase) {
         String text = decoded(form, start, end);
@@ -202,7 +201,7 @@ final class PathReading {
         }
     }
 
-    /** Those that decoding or cutting has made, and those of one dot. */
+    /** Removes single-dot segments and empty ones produced by decoding or stripping. */
     private static int withoutEmptySegments(byte[] form, int start, int end) {
         int out = start;
         int slash = start;

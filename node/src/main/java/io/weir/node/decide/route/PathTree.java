@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paths of one host pattern: a radix tree over bytes. Where a segment begins, what is spelled out is tried before a
- * parameter, and a {@code /**} after both; a way that fails is taken back. Each node is visited at most once, since the
- * tree alone says where in the path it stands. Not changed after the table is made.
+ * A byte radix tree of one host pattern's paths. At each segment it tries a literal, then a parameter, then {@code
+ * /**}, with backtracking. Each node is visited at most once, since it determines its position in the path. Immutable
+ * once sealed.
  */
 final class PathTree {
     private static final byte[] NOTHING = {};
@@ -22,7 +22,7 @@ final class PathTree {
 
     private final Node root = new Node(NOTHING);
 
-    /** Empty once the table is made. */
+    /** Empty once sealed. */
     private List<Leaf> leaves = new ArrayList<>();
 
     private static final class Node {
@@ -100,7 +100,7 @@ final class PathTree {
         leaves = List.of();
     }
 
-    /** The node that stands after {@code text} from {@code node} on. */
+    /** Finds or creates the node reached from {@code node} by {@code text}. */
     private static Node literal(Node node, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Node at = node;
@@ -133,7 +133,7 @@ final class PathTree {
         return upper;
     }
 
-    /** @param path its {@code [start, end)} is looked up, whatever path {@code head} has */
+    /** @param path {@code [start, end)} is matched instead of the path in {@code head} */
     int match(byte[] path, int start, int end, RequestHead head, Captures captures) {
         return find(root, path, start, end, head, captures);
     }
@@ -185,7 +185,7 @@ final class PathTree {
 
     /** The routes of one host and path, the most specific first. Not changed once it is sealed. */
     static final class Leaf {
-        /** Fewer candidates are looked at one after the other. */
+        /** Fewer candidates are scanned linearly. */
         static final int WORTH_AN_INDEX = 8;
 
         /** Empty once it is sealed. */
@@ -204,7 +204,7 @@ final class PathTree {
                 candidates = List.of();
                 return;
             }
-            candidates.sort(null); // stable: the earlier one of equals stays first
+            candidates.sort(null); // stable, so the earlier of equal routes wins
             List<Choice> inOrder = new ArrayList<>();
             int from = 0;
             while (from < candidates.size()) {
@@ -222,7 +222,7 @@ final class PathTree {
             candidates = List.of();
         }
 
-        /** The candidates from {@code from} on that all ask for a value of one field; {@code common} keeps those fields. */
+        /** The end of the run from {@code from} that tests a common header's value. {@code common} retains those headers. */
         private int endOfRun(int from, Set<FieldName> common) {
             int to = from + 1;
             while (to < candidates.size() && !common.isEmpty()) {

@@ -3,14 +3,11 @@ package io.weir.node.decide.route;
 import io.weir.config.model.Rewrite;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Addresses in answers as clients have them, where a route has rewritten the path (compare nginx's proxy_redirect): the
- * replacement becomes the prefix again. Immutable.
- */
+/** Reverses a route's path rewrite in response URLs, like nginx's proxy_redirect. Immutable. */
 public final class Relocation {
     private final String prefix;
     private final String replacement;
-    /** What the prefix is of lies within the replacement, so that both can begin a backend's path. */
+    /** Whether the replacement lies under the prefix, so that an upstream path can start with both. */
     private final boolean nested;
 
     private Relocation(Rewrite rewrite) {
@@ -19,7 +16,7 @@ public final class Relocation {
         this.nested = prefix.isEmpty() || isUnder(replacement, prefix);
     }
 
-    /** Null: addresses stay as backends have them. */
+    /** Null if response URLs are not rewritten. */
     public static @Nullable Relocation of(@Nullable Rewrite rewrite) {
         return rewrite == null || !rewrite.mapsLocation() ? null : new Relocation(rewrite);
     }
@@ -36,10 +33,10 @@ public final class Relocation {
     }
 
     /**
-     * @param address of {@code Location} or {@code Content-Location} (RFC 9110 §10.2.2)
-     * @param host host and port as the client named them, which the backend was told
-     * @param endpoint those at which the backend was asked; an address there becomes a path, since clients cannot go there
-     * @return the same where it leads elsewhere
+     * @param address a {@code Location} or {@code Content-Location} value (RFC 9110 §10.2.2)
+     * @param host the client's authority, as forwarded to the upstream
+     * @param endpoint the upstream's authority; URLs with it become paths, since clients cannot reach it
+     * @return the address unchanged if it points elsewhere
      */
     public String of(String address, String host, String endpoint) {
         if (address.startsWith("/")) {
@@ -57,7 +54,7 @@ public final class Relocation {
         return authority.equalsIgnoreCase(endpoint) ? path(address.substring(start)) : address;
     }
 
-    /** What begins with the prefix was meant for clients: the backend knows where it is. */
+    /** A path that already has the prefix is client-facing and stays unchanged. */
     private String path(String path) {
         if (!isUnder(path, replacement) || !nested && isUnder(path, prefix)) {
             return path;

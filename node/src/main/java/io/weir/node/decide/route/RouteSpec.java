@@ -4,10 +4,10 @@ import io.weir.config.model.Match;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link RouteTable} is made of.
+ * One input of a {@link RouteTable}.
  *
- * @param route what the table answers, 0 or more; ignored when there are versions
- * @param versions chooses the route by the version that the request names; null: always {@code route}
+ * @param route the non-negative match result; ignored if there are versions
+ * @param versions selects the route by requested version; null to always use {@code route}
  */
 public record RouteSpec(Match match, int route, @Nullable VersionChoice versions) {
     public static RouteSpec of(Match match, int route) {

@@ -24,7 +24,7 @@ public final class RouteTable {
         this.hosts = hosts;
     }
 
-    /** Of two that are equally specific the earlier one wins; the document's validation refuses such pairs. */
+    /** Of two equally specific routes the earlier wins; configuration validation rejects such pairs. */
     public static RouteTable of(List<RouteSpec> specs) {
         Map<String, PathTree> byHost = new LinkedHashMap<>();
         for (RouteSpec spec : specs) {
@@ -39,15 +39,12 @@ public final class RouteTable {
         return new RouteTable(HostTable.of(byHost));
     }
 
-    /**
-     * The route, or {@link #NONE}. {@code captures} then holds its path parameters, or the methods that the path would
-     * have had.
-     */
+    /** The route, or {@link #NONE}. {@code captures} then holds the path parameters or the allowed methods. */
     public int match(RequestHead head, Captures captures) {
         return match(head.buffer(), head.pathStart(), head.pathEnd(), head, captures);
     }
 
-    /** The same as if {@code path[start, end)} were the path of the request. */
+    /** Matches as if {@code path[start, end)} were the request path. */
     int match(byte[] path, int start, int end, RequestHead head, Captures captures) {
         captures.clear();
         HostTable.Entry host = hosts.first(head.buffer(), head.hostStart(), head.hostEnd());

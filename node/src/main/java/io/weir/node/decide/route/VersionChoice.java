@@ -10,10 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/**
- * Which version of an api a request names in a header, in its query or as a media type. (A version in the path is
- * nothing but a path.) Immutable.
- */
+/** Selects an API version by header, query parameter or media type. Path versions are ordinary routes. Immutable. */
 public final class VersionChoice {
     private static final FieldName ACCEPT = FieldName.of("accept");
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
@@ -56,8 +53,7 @@ public final class VersionChoice {
                     case MEDIA_TYPE -> byMediaType(head);
                     case PATH -> throw new IllegalStateException("a version in the path is matched as a path");
                 };
-        // A preflight announces the fields that will name the version, but not what they say: the first one speaks for
-        // all.
+        // A preflight lists header names but not values, so the first version handles it.
         return chosen == RouteTable.NONE && head instanceof Preflight ? firstRoute : chosen;
     }
 
@@ -88,8 +84,8 @@ public final class VersionChoice {
     }
 
     /**
-     * The first media range that names a version we have, or else the type of the body; else the default if a range names none; else
-     * unknown. What else the type of a body may look like says nothing.
+     * Uses the first media range with a known version, then the content type, then the default if a range has no
+     * version, and otherwise unknown. A content type without a known version is ignored.
      */
     private int byMediaType(RequestHead head) {
         int accepted = named(head, ACCEPT);
@@ -103,7 +99,7 @@ public final class VersionChoice {
         return accepted == MediaRange.OTHER_VERSION ? unknown : byDefault;
     }
 
-    /** Which of the versions the field names; negative: none, or only others ({@link MediaRange}). */
+    /** The index of the version in the header; negative if absent or unknown ({@link MediaRange}). */
     private int named(RequestHead head, FieldName in) {
         byte[] buffer = head.buffer();
         boolean plain = false;
@@ -157,7 +153,7 @@ public final class VersionChoice {
             return quoted ? indexOf(buffer, start + 1, end - 1, names) : indexOf(buffer, start, end, names);
         }
 
-        /** What stands after the last dot of {@code vnd.acme.v1+json} is a version if we have it or if it looks like one. */
+        /** The part after the last dot of {@code vnd.acme.v1+json} is a version if it is known or looks like one. */
         private static int ofSubtype(byte[] buffer, int start, int end, byte[][] names) {
             int subtype = Bytes.indexOf(buffer, '/', start, end) + 1;
             if (subtype + VENDOR.length > end || !Octets.same(buffer, subtype, subtype + VENDOR.length, VENDOR)) {

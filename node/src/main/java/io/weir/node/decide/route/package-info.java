@@ -1,6 +1,4 @@
-/**
- * Which route a request takes. Pure: no IO, clock, random or logger. Open {@code RouteTable} first.
- */
+/** Route matching. Pure. Start with {@code RouteTable}. */
 @NullMarked
 package io.weir.node.decide.route;
 

@@ -2,7 +2,7 @@ package io.weir.node.decide.session;
 
 /** A learned key within its upstream. */
 public record SessionKey(String upstream, String key) {
-    /** How many partitions own all sessions. Part of the wire protocol: all nodes agree on it. */
+    /** Part of the wire protocol; must be the same on all nodes. */
     public static final int PARTITIONS = 256;
 
     /** The partition that owns the key, 0 to {@link #PARTITIONS} - 1; the same on every node. */

@@ -8,28 +8,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The assignments of one session partition: compare-and-set, idle timeout, bounded size.
+ * The assignments of one session partition, with compare-and-set, idle timeout and LRU eviction.
  *
- * <p>The first proposal for a key wins and everybody is told the winner, so all nodes follow the same one. An
- * assignment moves only when a proposer names the very endpoint that it has as lost; a second proposer that lost the
- * same endpoint then finds another one and follows it. Least recently used assignments go first when the table is full.
+ * <p>The first proposal for a key wins, and all proposers receive it. An assignment moves only if a proposer reports
+ * its current endpoint as lost, so a second proposer that lost the same endpoint gets the new one.
  *
- * <p>Methods are synchronized because the admin API reads a table from another thread; the owner is never contended.
+ * <p>Synchronized because the admin API reads from another thread; there is no other contention.
  */
 public final class SessionTable {
     private final int capacity;
     private final LinkedHashMap<SessionKey, Assignment> byUse = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** @param capacity most assignments kept, at least 1 */
+    /** @param capacity the maximum number of assignments, at least 1 */
     public SessionTable(int capacity) {
         this.capacity = capacity;
     }
 
     /**
-     * The endpoint that holds after this proposal.
+     * Returns the assignment after this proposal.
      *
-     * @param lost the endpoint that the proposer cannot use any more, or null
-     * @param idleNanos how long the assignment lives without use
+     * @param lost the endpoint that the proposer can no longer use, or null
+     * @param idleNanos the idle timeout
      */
     public synchronized Held propose(
             SessionKey key, String proposed, @Nullable String lost, long idleNanos, long nowNanos) {
@@ -41,15 +40,12 @@ public final class SessionTable {
         return new Held(proposed, true);
     }
 
-    /**
-     * A node says that it used this assignment: refreshed, or adopted when the table does not know the key (a new owner
-     * learns from what nodes have cached).
-     */
+    /** Refreshes an assignment that a node used, or adopts it if unknown, which is how a new owner recovers. */
     public synchronized Held refresh(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
         return propose(key, endpoint, null, idleNanos, nowNanos);
     }
 
-    /** Forgets what has been idle for too long. */
+    /** Removes idle assignments. */
     public synchronized void expire(long nowNanos) {
         byUse.values().removeIf(assignment -> assignment.isIdle(nowNanos));
     }
@@ -99,10 +95,9 @@ public final class SessionTable {
     }
 
     /**
-     * What holds for a key.
+     * A key's current assignment.
      *
-     * @param news the other nodes have to be told: it is new, or another one than before, or a quarter of its idle time has
-     *     passed since they were told
+     * @param news whether to replicate it: it is new, changed, or was last replicated a quarter of its idle timeout ago
      */
     public record Held(String endpoint, boolean news) {}
 
@@ -119,7 +114,7 @@ public final class SessionTable {
             this.toldNanos = nowNanos;
         }
 
-        /** Whether the other nodes have to be told that it is still in use. */
+        /** Records a use and returns whether to replicate it. */
         boolean use(long newIdleNanos, long nowNanos) {
             idleNanos = newIdleNanos;
             usedNanos = nowNanos;

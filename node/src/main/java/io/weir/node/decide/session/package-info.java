@@ -1,6 +1,4 @@
-/**
- * Which endpoint a learned session belongs to. Pure: time comes in. Open {@code SessionTable} first.
- */
+/** Assigns learned sessions to endpoints. Pure; the caller supplies the time. Start with {@code SessionTable}. */
 @NullMarked
 package io.weir.node.decide.session;
 

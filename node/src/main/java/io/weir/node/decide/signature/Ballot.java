@@ -3,10 +3,10 @@ package io.weir.node.decide.signature;
 import io.weir.node.decide.signature.SeenMarks.Vote;
 
 /**
- * What the nodes say of one mark. It is new when a majority of all members say that it was shown to them for the first time
- * and nobody has seen it. A node says so once, and two majorities have a node in common, so no two ballots about one mark
- * come out new. It is also new when everybody was heard, nobody has seen it, and all who could know say so: else two nodes
- * could let nothing through while one of them is new. Not thread-safe.
+ * Tallies the nodes' votes on one replay mark. It is new if a majority of all members vote "first" and none has seen
+ * it. A node votes "first" only once and majorities overlap, so a mark cannot be new twice. It is also new if all
+ * replied, none has seen it and all that did not abstain voted "first"; otherwise a two-node cluster with a new node
+ * would reject everything. Not thread-safe.
  */
 public final class Ballot {
     private final int members;
@@ -15,18 +15,17 @@ public final class Ballot {
     private int again;
     private int abstained;
 
-    /** What came of it. */
     public enum Result {
         OPEN,
         NEW,
         SEEN,
-        /** Too few have said anything. */
+        /** Too few nodes voted. */
         UNDECIDED
     }
 
     /**
-     * @param members all of the cluster
-     * @param asked those of them that may be heard
+     * @param members the cluster size
+     * @param asked the number that can reply
      */
     public Ballot(int members, int asked) {
         this.members = members;
@@ -40,7 +39,7 @@ public final class Ballot {
         abstained += vote == Vote.ABSTAINS ? 1 : 0;
     }
 
-    /** Everybody who can be heard is waited for: those who voted before may be gone when the next one asks. */
+    /** Waits for all reachable nodes, because the early voters may be gone by the next vote. */
     public Result result() {
         if (again > 0) {
             return Result.SEEN;
@@ -48,7 +47,7 @@ public final class Ballot {
         return awaited > 0 ? Result.OPEN : atLast();
     }
 
-    /** When it is not waited for anybody any more. */
+    /** The result once waiting has ended. */
     public Result atLast() {
         if (again > 0) {
             return Result.SEEN;

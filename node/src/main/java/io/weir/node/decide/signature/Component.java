@@ -7,22 +7,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a request is signed (RFC 9421 §2): one derived component or one field.
+ * A signed part of a request (RFC 9421 §2): a derived component or a header.
  *
- * @param name in lower case; derived ones begin with {@code @}
- * @param form how a field's value is taken
- * @param key the member of a dictionary ({@link Form#KEY}), or the name of a query parameter; else empty
- * @param identifier as the signature base has it
+ * @param name lower case; derived ones start with {@code @}
+ * @param form how a header value is serialized
+ * @param key the dictionary member ({@link Form#KEY}) or query parameter name; otherwise empty
+ * @param identifier as in the signature base
  */
 record Component(String name, Form form, String key, String identifier) {
     private static final Set<String> DERIVED =
             Set.of("@method", "@target-uri", "@authority", "@scheme", "@request-target", "@path", "@query");
 
-    /** How the value of a field is taken (§2.1). */
+    /** How a header value is serialized (§2.1). */
     enum Form {
         /** Its lines, joined. */
         PLAIN,
-        /** {@code sf}: written anew as the structured field that it is. */
+        /** {@code sf}: reserialized as a structured field. */
         STRICT,
         /** {@code key}: one member of a dictionary. */
         KEY,
@@ -31,8 +31,8 @@ record Component(String name, Form form, String key, String identifier) {
     }
 
     /**
-     * Null for what is no component of a request that can be verified here: {@code @status} and {@code req} are of answers,
-     * {@code tr} is of trailers, which come when everything is decided.
+     * Null if it cannot be verified here: {@code @status} and {@code req} apply to responses, and {@code tr} to
+     * trailers, which arrive after the decision.
      */
     static @Nullable Component of(Item item) {
         if (!item.bare().isString()) {
@@ -74,7 +74,7 @@ record Component(String name, Form form, String key, String identifier) {
         String key = "";
         for (Map.Entry<String, Bare> parameter : item.parameters().entrySet()) {
             Form asked = form(parameter.getKey(), parameter.getValue());
-            // "sf" beside "key" says nothing that "key" does not; "bs" goes with neither (§2.1.3).
+            // "sf" is redundant with "key"; "bs" is incompatible with both (§2.1.3).
             boolean together = asked == Form.KEY && form == Form.STRICT || asked == Form.STRICT && form == Form.KEY;
             if (asked == null || form != Form.PLAIN && !together) {
                 return null;
@@ -94,7 +94,7 @@ record Component(String name, Form form, String key, String identifier) {
         };
     }
 
-    /** Whether nothing of what it names can be changed without the signature breaking; of digests one that we check is all. */
+    /** Whether the signature protects the whole value. For digests, one supported member suffices. */
     boolean isWhole() {
         return form == Form.KEY
                 ? name.equals("content-digest") && ContentDigest.isKnown(key)

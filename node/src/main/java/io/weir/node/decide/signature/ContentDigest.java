@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a body is what its digest says. */
+/** Verifies body digests. */
 public final class ContentDigest {
     private static final Map<String, String> ALGORITHMS = Map.of("sha-256", "SHA-256", "sha-512", "SHA-512");
 
@@ -22,7 +22,7 @@ public final class ContentDigest {
         return ALGORITHMS.containsKey(algorithm);
     }
 
-    /** By {@code Content-Digest} (RFC 9530 §2): all digests of it that we know must match, and we must know one. */
+    /** Checks {@code Content-Digest} (RFC 9530 §2). At least one algorithm must be supported, and all supported must match. */
     public static boolean matches(@Nullable String field, byte[] body) {
         Map<String, Member> digests = field == null ? null : StructuredField.dictionary(field, Rules.UNIQUE_KEYS);
         if (digests == null) {
@@ -43,7 +43,7 @@ public final class ContentDigest {
         return known > 0;
     }
 
-    /** By {@code Digest} (RFC 3230), with the same rules. */
+    /** Checks {@code Digest} (RFC 3230) with the same rules. */
     public static boolean matchesOld(@Nullable String field, byte[] body) {
         int known = 0;
         for (String digest : field == null ? new String[0] : field.split(",", -1)) {

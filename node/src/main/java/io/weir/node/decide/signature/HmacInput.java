@@ -11,10 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code Authorization: hmac …} (Kong) or {@code Authorization: Signature …} (draft-cavage-http-signatures §3) carries;
- * nothing of it is believed yet.
+ * A parsed, unverified {@code Authorization: hmac …} (Kong) or {@code Authorization: Signature …}
+ * (draft-cavage-http-signatures §3).
  *
- * @param headers what is signed, in lower case and in their order
+ * @param headers the signed headers, in lower case and in order
  */
 public record HmacInput(String keyId, String algorithm, List<String> headers, byte[] signature) {
     private static final int MAX_LENGTH = 4 * 1024;
@@ -24,7 +24,7 @@ public record HmacInput(String keyId, String algorithm, List<String> headers, by
         headers = List.copyOf(headers);
     }
 
-    /** @param text what follows the scheme; null for everything else than the four parameters, each once */
+    /** Parses the text after the scheme. Null unless it has exactly the four parameters, each once. */
     public static @Nullable HmacInput parse(String text) {
         QuotedParameters parameters = text.length() > MAX_LENGTH ? null : QuotedParameters.parse(text);
         if (parameters == null) {
@@ -52,7 +52,7 @@ public record HmacInput(String keyId, String algorithm, List<String> headers, by
         }
     }
 
-    /** The text that is signed; null when the request has not all of it. */
+    /** The signing string; null if the request lacks a signed header. */
     public byte @Nullable [] base(SignedRequest request) {
         StringBuilder base = new StringBuilder(256);
         for (String name : headers) {
@@ -78,12 +78,12 @@ public record HmacInput(String keyId, String algorithm, List<String> headers, by
         };
     }
 
-    /** Whether the field, in lower case, is signed. */
+    /** Whether the lower-case header is signed. */
     public boolean covers(String name) {
         return headers.contains(name);
     }
 
-    /** Never the signature. */
+    /** Omits the signature. */
     @Override
     public String toString() {
         return "an HMAC";
@@ -95,7 +95,7 @@ public record HmacInput(String keyId, String algorithm, List<String> headers, by
 
         private QuotedParameters() {}
 
-        /** Null for anything else. */
+        /** Null if malformed. */
         static @Nullable QuotedParameters parse(String text) {
             QuotedParameters parameters = new QuotedParameters();
             int at = 0;
@@ -138,7 +138,7 @@ public record HmacInput(String keyId, String algorithm, List<String> headers, by
             return values.get(name);
         }
 
-        /** The one of the two that is there. */
+        /** The value of whichever parameter is present. */
         @Nullable
         String either(String name, String other) {
             String value = values.get(name);

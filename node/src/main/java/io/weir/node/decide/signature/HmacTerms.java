@@ -7,17 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an HMAC must cover and how long it is good.
+ * Coverage and time requirements for an HMAC.
  *
- * @param headers those that must be covered besides a date; {@code digest} only when there is a body
- * @param skewSeconds how long the signed date may be past
- * @param aheadSeconds how far it may be ahead
+ * @param headers required in addition to a date; {@code digest} only with a body
+ * @param skewSeconds the maximum age of the signed date
+ * @param aheadSeconds how far it may be in the future
  */
 public record HmacTerms(List<String> headers, long skewSeconds, long aheadSeconds) {
-    /** {@link #date} of a request that is not dated, or not well. */
+    /** Returned by {@link #date} for a missing or invalid date. */
     public static final long UNDATED = Long.MIN_VALUE;
 
-    /** Whether it would be good enough if it were genuine. */
+    /** Checks the requirements without verifying the signature. */
     public boolean accept(HmacInput input, SignedRequest request, long nowSeconds) {
         long date = date(input, request);
         return date != UNDATED
@@ -26,7 +26,7 @@ public record HmacTerms(List<String> headers, long skewSeconds, long aheadSecond
                 && headers.stream().allMatch(name -> isCovered(name, input, request));
     }
 
-    /** Unix seconds of the date that is signed: {@code X-Date}, which is for those who cannot set the other, or {@code Date}. */
+    /** The signed date in Unix seconds: {@code Date}, or {@code X-Date} for clients that cannot set it. */
     public static long date(HmacInput input, SignedRequest request) {
         String name = input.covers("x-date") ? "x-date" : "date";
         return input.covers(name) ? seconds(request.field(name)) : UNDATED;

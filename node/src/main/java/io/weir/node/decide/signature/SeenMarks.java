@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one node has been shown of signed requests that may come once. It says "first" of a mark once, however many ask;
- * that, and a majority of nodes that must say so, is all that being exact over the cluster rests on (see {@link Ballot}).
- * Not thread-safe.
+ * The marks of single-use signed requests that this node has seen. It votes "first" only once per mark; with a majority
+ * vote that makes replay detection exact across the cluster (see {@link Ballot}). Not thread-safe.
  */
 public final class SeenMarks {
     private static final long SLICE_SECONDS = 16;
@@ -20,44 +19,44 @@ public final class SeenMarks {
     private long begunSeconds;
     private long forgotten = Long.MIN_VALUE;
 
-    /** What a node says of a mark. */
+    /** A node's vote on a mark. */
     public enum Vote {
         FIRST,
         AGAIN,
-        /** It cannot know: the request may have come before this node began to remember. */
+        /** The request may predate this node's records. */
         ABSTAINS,
-        /** It cannot remember any more, or does not. */
+        /** The store is full, or marks of that age have been dropped. */
         FULL
     }
 
     private record Mark(long high, long low) {}
 
     /**
-     * @param begunSeconds from when on it remembers; Unix time
-     * @param most so many are remembered
+     * @param begunSeconds when recording starts, in Unix time
+     * @param most the capacity
      */
     public SeenMarks(long begunSeconds, int most) {
         this.begunSeconds = begunSeconds;
         this.most = most;
     }
 
-    /** Nothing that came before now counts as remembered: others did not ask this node yet. Seconds of Unix time. */
+    /** Moves the start of recording to now (Unix seconds), since other nodes did not query this one earlier. */
     public void begin(long nowSeconds) {
         begunSeconds = Math.max(begunSeconds, nowSeconds);
     }
 
     /**
-     * Remembers the mark.
+     * Records the mark and votes.
      *
-     * @param createdSeconds when the request was made, by a clock that may be {@code latestSeconds} ahead of this one
-     * @param untilSeconds until when it must be remembered
+     * @param createdSeconds the request's creation time, on a clock up to {@code latestSeconds} ahead
+     * @param untilSeconds how long it must be retained
      */
     public Vote show(long high, long low, long createdSeconds, long latestSeconds, long untilSeconds) {
         Mark mark = new Mark(high, low);
         if (marks.containsKey(mark)) {
             return Vote.AGAIN;
         }
-        // Whoever let it through before this node began did so before its clock showed created - latest.
+        // The request may have been admitted as early as created - latest, before this node began recording.
         if (createdSeconds - latestSeconds <= begunSeconds) {
             return Vote.ABSTAINS;
         }
@@ -70,7 +69,7 @@ public final class SeenMarks {
         return Vote.FIRST;
     }
 
-    /** Forgets what is refused by its age now, at least by this clock: another one may be behind. Every few seconds. */
+    /** Drops marks too old to be accepted by this clock; another node's may lag. Call every few seconds. */
     public void forget(long nowSeconds) {
         forgotten = Math.max(forgotten, nowSeconds / SLICE_SECONDS);
         while (!byEnd.isEmpty() && byEnd.firstKey() < nowSeconds / SLICE_SECONDS) {

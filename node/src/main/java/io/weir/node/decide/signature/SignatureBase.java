@@ -3,11 +3,11 @@ package io.weir.node.decide.signature;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** What a signature is over (RFC 9421 §2.5). */
+/** Builds the signature base (RFC 9421 §2.5). */
 public final class SignatureBase {
     private SignatureBase() {}
 
-    /** Null when the request has not all that is said to be signed. */
+    /** The signature base (RFC 9421 §2.5); null if the request lacks a covered component. */
     public static byte @Nullable [] of(SignatureInput input, SignedRequest request) {
         StringBuilder base = new StringBuilder(512);
         for (Component component : input.components()) {

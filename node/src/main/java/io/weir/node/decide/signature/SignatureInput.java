@@ -15,13 +15,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A signature of a request and what it says about itself (RFC 9421 §4); nothing of it is believed yet.
+ * A parsed, unverified signature and its parameters (RFC 9421 §4).
  *
  * @param created Unix seconds
- * @param expires Unix seconds; {@link #NEVER} when it says nothing
- * @param nonce empty when it has none
- * @param algorithm its {@code alg}; empty when it names none
- * @param parameters {@code @signature-params} as the signature base has it
+ * @param expires Unix seconds; {@link #NEVER} if absent
+ * @param nonce empty if absent
+ * @param algorithm {@code alg}; empty if absent
+ * @param parameters {@code @signature-params} as in the signature base
  */
 public record SignatureInput(
         String label,
@@ -34,7 +34,7 @@ public record SignatureInput(
         String tag,
         String parameters,
         byte[] signature) {
-    /** More bytes of {@code Signature-Input} or of {@code Signature} are malformed. */
+    /** The size limit for {@code Signature-Input} and {@code Signature}, in bytes. */
     public static final int MAX_LENGTH = 8 * 1024;
 
     public static final long NEVER = Long.MAX_VALUE;
@@ -46,9 +46,9 @@ public record SignatureInput(
         components = List.copyOf(components);
     }
 
-    /** What the two fields have. */
+    /** The result of parsing the two headers. */
     public sealed interface Reading {
-        /** Nothing that concerns the policy. */
+        /** No signature matches the policy. */
         record None() implements Reading {}
 
         record Malformed() implements Reading {}
@@ -58,12 +58,12 @@ public record SignatureInput(
     }
 
     /**
-     * The signatures that may be meant.
+     * Parses the matching signatures.
      *
-     * @param inputs the value of {@code Signature-Input}
-     * @param signatures the value of {@code Signature}
-     * @param label only this one; empty: any
-     * @param tag only those with it; empty: any
+     * @param inputs the {@code Signature-Input} value
+     * @param signatures the {@code Signature} value
+     * @param label the required label; empty for any
+     * @param tag the required tag; empty for any
      */
     public static Reading read(String inputs, String signatures, String label, String tag) {
         if (inputs.length() > MAX_LENGTH || signatures.length() > MAX_LENGTH) {
@@ -126,7 +126,7 @@ public record SignatureInput(
                 made.bare().bytes());
     }
 
-    /** Each once (§2): null when one is there twice, or is none that can be verified. */
+    /** Null if a component is duplicated (§2) or cannot be verified. */
     private static @Nullable List<Component> components(InnerList list) {
         List<Component> components = new ArrayList<>(list.items().size());
         Set<String> seen = new HashSet<>();
@@ -155,7 +155,7 @@ public record SignatureInput(
         return value == null ? "" : value.string();
     }
 
-    /** Whether anything of {@code name} is covered. */
+    /** Whether any part of {@code name} is covered. */
     public boolean mentions(String name) {
         return components.stream().anyMatch(component -> component.name().equals(name));
     }
@@ -170,7 +170,7 @@ public record SignatureInput(
         return false;
     }
 
-    /** Never the signature. */
+    /** Omits the signature. */
     @Override
     public String toString() {
         return "the signature " + label;

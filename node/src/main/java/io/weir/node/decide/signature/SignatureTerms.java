@@ -3,18 +3,18 @@ package io.weir.node.decide.signature;
 import java.util.List;
 
 /**
- * What signatures must cover and how long they are good.
+ * Coverage and time requirements for signatures.
  *
- * @param components those that must be covered; {@code content-digest} only when there is a body
+ * @param components required components; {@code content-digest} only with a body
  * @param maxAgeSeconds since {@code created}
  */
 public record SignatureTerms(List<String> components, long maxAgeSeconds, long leewaySeconds, boolean needsNonce) {
-    /** The longest time between two moments at which one signature is good, in seconds. */
+    /** The maximum validity window of a signature, in seconds. */
     public long validitySeconds() {
         return maxAgeSeconds + 2 * leewaySeconds;
     }
 
-    /** Whether it would be good enough if it were genuine. */
+    /** Checks the requirements without verifying the signature. */
     public boolean accept(SignatureInput input, SignedRequest request, long nowSeconds) {
         return isTimely(input, nowSeconds)
                 && !(needsNonce && input.nonce().isEmpty())
@@ -28,7 +28,7 @@ public record SignatureTerms(List<String> components, long maxAgeSeconds, long l
                 && (input.expires() == SignatureInput.NEVER || nowSeconds < input.expires() + leewaySeconds);
     }
 
-    /** What says the same or more is as good: the whole target for its parts, all parts for the whole. */
+    /** Equivalent coverage counts: the whole target covers its parts, and all parts cover the whole. */
     private static boolean isCovered(String component, SignatureInput input, SignedRequest request) {
         if (input.covers(component)) {
             return true;

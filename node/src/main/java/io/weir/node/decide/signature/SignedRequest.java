@@ -15,15 +15,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a request can be signed: the values of components (RFC 9421 §2). Paths and queries are taken as they were sent;
- * what is routed and forwarded follows from them.
+ * Provides a request's component values (RFC 9421 §2). Path and query are used as sent; their routed and forwarded
+ * forms derive from them.
  *
- * @param secure whether the client came over TLS
+ * @param secure whether the client used TLS
  */
 public record SignedRequest(RequestHead head, boolean secure) {
     private static final FieldName HOST = FieldName.of("host");
 
-    /** The derived component or the field; null when the request has none, or none that is unambiguous. */
+    /** The component's value; null if absent or ambiguous. */
     @Nullable
     String value(Component component) {
         return component.name().startsWith("@") ? derived(component) : field(component);
@@ -56,7 +56,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
         return head.hasQuery() ? head.sentPath() + "?" + query() : head.sentPath();
     }
 
-    /** Without the scheme's usual port (§2.2.3). */
+    /** Without the scheme's default port (§2.2.3). */
     private String authority() {
         String host = head.text(head.hostStart(), head.hostEnd());
         String port = head.text(Math.min(head.hostEnd(), head.authorityEnd()), head.authorityEnd());
@@ -76,10 +76,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
         };
     }
 
-    /**
-     * A {@code Host} that does not count, since the target names another one (RFC 9112 §3.2.2): who signed it did not mean the
-     * host that the request is for.
-     */
+    /** Whether the request target overrides {@code Host} (RFC 9112 §3.2.2), so that the signed host is not the effective one. */
     private boolean isOverruled(String name) {
         int host = name.equals("host") ? head.indexOf(HOST, 0) : -1;
         return host >= 0
@@ -92,18 +89,18 @@ public record SignedRequest(RequestHead head, boolean secure) {
                         head.authorityEnd());
     }
 
-    /** All lines of a field, joined as a list would be (§2.1); null when there is none. */
+    /** All values of a header, joined as a list (§2.1); null if absent. */
     public @Nullable String field(String name) {
         return isOverruled(name) ? null : head.joined(FieldName.of(name), ", ");
     }
 
-    /** Whether there is a body, by what the head says of it. */
+    /** Whether the head declares a body. */
     public boolean hasBody() {
         String length = field("content-length");
         return length == null ? field("transfer-encoding") != null : !length.equals("0");
     }
 
-    /** Query parameters as forms write them, decoded and encoded again (RFC 9421 §2.2.8; WHATWG URL, urlencoded). */
+    /** Normalizes form-encoded query parameters (RFC 9421 §2.2.8; WHATWG URL, urlencoded). */
     private static final class FormQuery {
         private FormQuery() {}
 
@@ -121,13 +118,13 @@ public record SignedRequest(RequestHead head, boolean secure) {
             return found;
         }
 
-        /** Decoded and encoded again, so that equal texts are spelled alike. */
+        /** Decodes and re-encodes to a canonical form. */
         private static String normal(String text) {
             return PercentEncoding.encode(PercentEncoding.decodeLeniently(text, true), PercentEncoding.FORM);
         }
     }
 
-    /** Values of fields in the forms that a signature may ask for (RFC 9421 §2.1.1 to §2.1.3). */
+    /** Header value serializations for signatures (RFC 9421 §2.1.1 to §2.1.3). */
     private static final class FieldForms {
         private enum Type {
             ITEM,
@@ -135,7 +132,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
             DICTIONARY
         }
 
-        /** Of the registry of field names. What is not here cannot be written anew, because its type is not known. */
+        /** From the HTTP field name registry. Other headers have no known type and cannot be reserialized. */
         private static final Map<String, Type> TYPES = Map.ofEntries(
                 Map.entry("accept-signature", Type.DICTIONARY),
                 Map.entry("cache-status", Type.LIST),
@@ -152,7 +149,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
 
         private FieldForms() {}
 
-        /** {@code sf}: null when the field's type is not known, or its value is not of it. */
+        /** {@code sf}: null if the header's type is unknown or its value does not parse. */
         static @Nullable String strict(String name, String value) {
             Type type = TYPES.get(name);
             if (type == null) {
@@ -174,14 +171,14 @@ public record SignedRequest(RequestHead head, boolean secure) {
             };
         }
 
-        /** {@code key}: null when the value is no dictionary, or has no such member. */
+        /** {@code key}: null if the value is not a dictionary or lacks the member. */
         static @Nullable String member(String value, String key) {
             Map<String, Member> dictionary = StructuredField.dictionary(value, Rules.UNIQUE_KEYS);
             Member member = dictionary == null ? null : dictionary.get(key);
             return member == null ? null : member.written();
         }
 
-        /** {@code bs}: null when there is no such field. */
+        /** {@code bs}: null if the header is absent. */
         static @Nullable String bytes(RequestHead head, FieldName name) {
             StringBuilder all = new StringBuilder();
             for (int field = head.indexOf(name, 0); field >= 0; field = head.indexOf(name, field + 1)) {

@@ -1,7 +1,7 @@
 /**
- * Decides whether a request is signed as a policy wants it: structured fields (RFC 9651), HTTP message signatures (RFC
- * 9421), digests of bodies (RFC 9530), and the older way of draft-cavage. Pure; keys are elsewhere. Open {@link
- * io.weir.node.decide.signature.SignatureInput} first.
+ * Checks request signatures against a policy: structured fields (RFC 9651), HTTP message signatures (RFC 9421), body
+ * digests (RFC 9530) and the older draft-cavage. Pure; keys are handled elsewhere. Start with {@link
+ * io.weir.node.decide.signature.SignatureInput}.
  */
 @NullMarked
 package io.weir.node.decide.signature;

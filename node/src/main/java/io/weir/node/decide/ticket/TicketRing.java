@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The keys of TLS session tickets that the nodes share, and what time makes of them. A key issues for {@link #ISSUES} and opens
- * until {@link #OPENS} have passed; whoever gets hold of it can read connections that were resumed with it, so none lives
- * longer. A new key issues only after {@link #SPREADS}: by then all nodes have it, and open what one of them issues.
- * Immutable.
+ * The shared TLS session ticket keys and their rotation. A key issues tickets for {@link #ISSUES} and decrypts them
+ * until {@link #OPENS}; it lives no longer, because a leaked key exposes the sessions resumed with it. A new key starts
+ * issuing after {@link #SPREADS}, when all nodes have it. Immutable.
  *
- * @param keys the newest first
+ * @param keys newest first
  */
 public record TicketRing(List<Key> keys) {
     public static final TicketRing EMPTY = new TicketRing(List.of());
@@ -21,7 +20,7 @@ public record TicketRing(List<Key> keys) {
     public static final Duration ISSUES = Duration.ofHours(8);
     public static final Duration OPENS = Duration.ofHours(24);
 
-    /** Gossip takes a second or two; the nodes' clocks may differ by the rest. */
+    /** Gossip takes a second or two; the rest allows for clock skew. */
     public static final Duration SPREADS = Duration.ofSeconds(30);
 
     private static final int SECRET_BYTES = 48;
@@ -51,12 +50,12 @@ public record TicketRing(List<Key> keys) {
         }
     }
 
-    /** Whether a key is to be made. One that is dated in the future, by a clock that is ahead, does not hold it up for ever. */
+    /** Whether a new key is due. A key dated in the future by a fast clock cannot block rotation forever. */
     public boolean isDue(long nowMillis) {
         return keys.isEmpty() || Math.abs(nowMillis - keys.get(0).madeMillis()) >= ISSUES.toMillis();
     }
 
-    /** With a key of now, and without those that are too old. */
+    /** Adds a new key and drops expired ones. */
     public TicketRing with(byte[] secret, long nowMillis) {
         List<Key> next = new ArrayList<>();
         next.add(new Key(nowMillis, secret));
@@ -68,14 +67,14 @@ public record TicketRing(List<Key> keys) {
         return new TicketRing(next);
     }
 
-    /** Those that still open tickets. */
+    /** The keys that still decrypt tickets. */
     public List<Key> opening(long nowMillis) {
         return keys.stream()
                 .filter(key -> nowMillis - key.madeMillis() < OPENS.toMillis())
                 .toList();
     }
 
-    /** The one that issues tickets: the newest that all nodes have had time to get, or the oldest when there is none. */
+    /** The issuing key: the newest that has had time to propagate, or else the oldest. */
     public Optional<Key> issuing(long nowMillis) {
         List<Key> opening = opening(nowMillis);
         Optional<Key> spread = opening.stream()

@@ -1,6 +1,4 @@
-/**
- * When the keys of TLS tickets are made, used and dropped. Pure. Open {@link io.weir.node.decide.ticket.TicketRing} first.
- */
+/** TLS ticket key rotation. Pure. Start with {@link io.weir.node.decide.ticket.TicketRing}. */
 @NullMarked
 package io.weir.node.decide.ticket;
 

@@ -7,13 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of a listener's certificates a client is shown: the one for the name it asks for, exactly or by a wildcard, else
- * the default one. Where several are for that name, the one whose key the client can verify, ECDSA before RSA. Immutable.
+ * Selects a listener's certificate by SNI: exact name, then wildcard, then the default. Among several it picks a key
+ * type that the client supports, ECDSA before RSA. Immutable.
  *
  * @param <C> a certificate ready for use
  */
 public final class CertificateTable<C> {
-    /** @param order the lower, the earlier it is taken where several fit */
+    /** @param order lower is preferred */
     private record Candidate<C>(C certificate, KeyType key, CoveredNames names, int order) {}
 
     private final Map<String, List<Candidate<C>>> exact = new HashMap<>();
@@ -21,7 +21,7 @@ public final class CertificateTable<C> {
     private final List<Candidate<C>> standard;
     private final boolean strict;
 
-    /** What a certificate has to say about itself. */
+    /** Accessors for a certificate's properties. */
     public interface Description<C> {
         CoveredNames names(C certificate);
 
@@ -29,8 +29,8 @@ public final class CertificateTable<C> {
     }
 
     /**
-     * @param standard the default one, for clients that ask for no name or for an unknown one; null for none
-     * @param strict such clients are refused
+     * @param standard the default for a missing or unknown server name; null for none
+     * @param strict whether to reject such clients
      */
     public CertificateTable(List<C> certificates, @Nullable C standard, boolean strict, Description<C> description) {
         this.strict = strict;
@@ -50,7 +50,7 @@ public final class CertificateTable<C> {
         this.standard = standard == null ? List.of() : group(all, standard, description.names(standard));
     }
 
-    /** The default certificate and those for the very same names: one of another kind may stand in for it. */
+    /** The default certificate and those with identical names, which offer alternative key types. */
     private static <C> List<Candidate<C>> group(List<Candidate<C>> all, C standard, CoveredNames names) {
         return all.stream()
                 .filter(one ->
@@ -58,7 +58,7 @@ public final class CertificateTable<C> {
                 .toList();
     }
 
-    /** Null: the client is to be refused (unrecognized_name, RFC 6066 §3). */
+    /** Null if the client must be rejected (unrecognized_name, RFC 6066 §3). */
     public @Nullable C choose(ClientHello hello) {
         String name = hello.serverName();
         List<Candidate<C>> named = name.isEmpty() ? null : exact.get(name);

@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What a client says first (RFC 8446 §4.1.2, RFC 5246 §7.4.1.2), as far as a certificate is chosen by it. The engine reads
- * the same bytes again and is the one that checks them. Immutable.
+ * The ClientHello fields used for certificate selection (RFC 8446 §4.1.2, RFC 5246 §7.4.1.2). The TLS engine rereads
+ * and validates the bytes. Immutable.
  *
- * @param serverName lower case; empty when there is none (RFC 6066 §3)
- * @param protocols what ALPN offers (RFC 7301); empty when it offers nothing
- * @param tls13 the client speaks TLS 1.3
- * @param keys kinds of keys whose signatures, and suites where they matter, the client knows
+ * @param serverName lower case; empty if absent (RFC 6066 §3)
+ * @param protocols the ALPN list (RFC 7301); may be empty
+ * @param tls13 whether the client supports TLS 1.3
+ * @param keys key types supported by its signature schemes and, where relevant, cipher suites
  */
 public record ClientHello(String serverName, Set<String> protocols, boolean tls13, Set<KeyType> keys) {
-    /** Nothing is known of the client: it takes what it is given. */
+    /** A client with unknown capabilities, assumed to accept any certificate. */
     public static final ClientHello UNKNOWN = new ClientHello("", Set.of(), true, Set.of());
 
     public ClientHello {

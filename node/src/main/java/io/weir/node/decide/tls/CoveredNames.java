@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** The hosts that a certificate covers, for requests: looked up in bytes, without allocating. Immutable. */
+/** The hosts that a certificate covers, for allocation-free lookups on the request path. Immutable. */
 public final class CoveredNames {
     private final CertificateNames names;
     private final NameBytes exact;
@@ -26,8 +26,8 @@ public final class CoveredNames {
     }
 
     /**
-     * Whether the host {@code buffer[start, end)}, in lower case and without a port, is covered. A wildcard stands for one
-     * label; a dot at the end does not count.
+     * Whether the lower-case, portless host {@code buffer[start, end)} is covered. A wildcard matches one label; a
+     * trailing dot is ignored.
      */
     public boolean covers(byte[] buffer, int start, int end) {
         int last = end > start && buffer[end - 1] == '.' ? end - 1 : end;
@@ -44,12 +44,11 @@ public final class CoveredNames {
         return dot > start && suffixes.contains(buffer, dot, last);
     }
 
-    /** As the certificate has them. */
     public CertificateNames names() {
         return names;
     }
 
-    /** A set of byte strings that is asked without allocating. Open addressing, at most half full. Immutable. */
+    /** A set of byte strings with allocation-free lookups. Open addressing, at most half full. Immutable. */
     private static final class NameBytes {
         private final byte[][] slots;
 

@@ -7,9 +7,9 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Reads a ClientHello out of the first bytes of a connection. Pure; one hello a reader. */
+/** Parses a ClientHello from a connection's first bytes. Pure; one instance per hello. */
 public final class HelloReader {
-    /** A longer hello is malformed; those of browsers with post-quantum keys have some 1,900 bytes. */
+    /** The size limit. Browser hellos with post-quantum keys have about 1,900 bytes. */
     public static final int MAX_BYTES = 16 * 1024;
 
     private static final int RECORD_HEAD = 5;
@@ -58,10 +58,10 @@ public final class HelloReader {
     }
 
     /**
-     * What the records carry; a hello may be cut into several (RFC 8446 §5.1). What comes behind it is no matter: early
-     * data (RFC 8446 §4.2.10), say.
+     * Reassembles the hello, which may span records (RFC 8446 §5.1). Ignores what follows, such as early data (RFC 8446
+     * §4.2.10).
      *
-     * @throws IndexOutOfBoundsException when they are no records of a handshake
+     * @throws IndexOutOfBoundsException if they are not handshake records
      */
     private static byte[] message(byte[] received) {
         byte[] message = new byte[received.length];
@@ -174,7 +174,7 @@ public final class HelloReader {
         return value;
     }
 
-    /** Which keys a client can verify, gathered from the numbers of its hello. */
+    /** Derives the supported key types from the hello's signature schemes and cipher suites. */
     private static final class SignaturesAndSuites {
         private final EnumSet<KeyType> exact = EnumSet.noneOf(KeyType.class);
         private boolean ecdsa;
@@ -196,7 +196,7 @@ public final class HelloReader {
             rsa |= scheme == 0x0401 || scheme == 0x0501 || scheme == 0x0601 || scheme >= 0x0804 && scheme <= 0x0806;
         }
 
-        /** TLS 1.2 names the kind of key in the suite; those that Weir offers. */
+        /** TLS 1.2 suites imply a key type. Only those that Weir offers count. */
         void suite(int suite) {
             switch (suite) {
                 case 0xc02b, 0xc02c, 0xcca9 -> ecdsaSuite = true;

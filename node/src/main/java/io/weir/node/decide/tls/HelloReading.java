@@ -1,17 +1,15 @@
 package io.weir.node.decide.tls;
 
-/** How far the first bytes of a connection could be read. */
+/** The result of parsing a connection's first bytes. */
 public sealed interface HelloReading {
-    /** The whole hello is there. */
     record Complete(ClientHello hello) implements HelloReading {}
 
-    /** Why there is none. */
+    /** Results without a hello. */
     enum Other implements HelloReading {
-        /** Not all of it has arrived. */
+        /** More bytes are needed. */
         MORE,
-        /** This is no TLS at all. */
         NOT_TLS,
-        /** TLS, but no hello that makes sense. */
+        /** TLS, but not a valid hello. */
         MALFORMED
     }
 }

@@ -4,7 +4,7 @@ import java.security.PublicKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.EdECPublicKey;
 
-/** The kinds of keys that servers show, with the signatures that TLS 1.3 makes with them (RFC 8446 §4.2.3). */
+/** Server key types, as distinguished by TLS 1.3 signature schemes (RFC 8446 §4.2.3). */
 public enum KeyType {
     ECDSA_P256,
     ECDSA_P384,

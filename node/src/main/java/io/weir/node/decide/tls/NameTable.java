@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done with a connection by the name that its client asks for: the exact one, else the longest wildcard, which
- * stands for one label or more as in a route's hosts. Asked once a connection. Immutable.
+ * Looks up a value by SNI name: exact match, then the longest wildcard, which matches one or more labels as in route
+ * hosts. Used once per connection. Immutable.
  */
 public final class NameTable<T> {
     private static final String WILDCARD = "*.";
@@ -29,7 +29,7 @@ public final class NameTable<T> {
         return exact.isEmpty() && bySuffix.isEmpty();
     }
 
-    /** @param name in lower case; a dot at its end does not count */
+    /** @param name lower case; a trailing dot is ignored */
     public @Nullable T find(String name) {
         String asked = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
         T found = exact.get(asked);

@@ -1,6 +1,4 @@
-/**
- * Which certificate a client is shown, and which hosts it may then ask for. Pure. Open {@code CertificateTable} first.
- */
+/** Certificate selection and host coverage. Pure. Start with {@code CertificateTable}. */
 @NullMarked
 package io.weir.node.decide.tls;
 

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a request of one version one of another, and has the answer made back. */
+/** Translates a request to another API version and installs the reverse translation of the response. */
 final class AdaptFilter implements Filter {
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many bodies are waiting to be adapted");
 
@@ -41,7 +41,7 @@ final class AdaptFilter implements Filter {
             Problem.of(400, "malformed-json", "Invalid JSON").withDetail("The body is not in its declared encoding");
     private static final String JSON = "application/json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
-    /** Partial updates by whatever method they come. */
+    /** Media types that mark a partial update, whatever the method. */
     private static final Set<String> PATCHES = Set.of(MERGE_PATCH, "application/json-patch+json");
 
     private static final int OK = 200;
@@ -49,7 +49,7 @@ final class AdaptFilter implements Filter {
     private static final int USUAL_WITH_BODY = Method.POST.bit() | Method.PUT.bit() | Method.PATCH.bit();
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
     private static final FieldName ACCEPT = FieldName.of("accept");
-    /** Digests are of what comes, ranges of what is not sent. */
+    /** Digests describe the original body; ranges refer to a representation that is not sent. */
     private static final FieldName[] OF_THE_BODY = {
         FieldName.of("content-digest"), FieldName.of("content-md5"), FieldName.of("digest"), FieldName.of("repr-digest")
     };
@@ -64,7 +64,7 @@ final class AdaptFilter implements Filter {
         this.workers = workers;
     }
 
-    /** What has become of a request: a problem, or its message; and its body, where that is another. */
+    /** The adapted request or a problem; {@code body} is set if it changed. */
     private record Adapted(Message message, byte @Nullable [] body, @Nullable Problem refused) {}
 
     @Override
@@ -97,7 +97,7 @@ final class AdaptFilter implements Filter {
         return collected == Outcome.CONTINUE ? then.get() : collected;
     }
 
-    /** A body that rules cannot read is refused where one of them is for it, unless there turns out to be none. */
+    /** Rejects a non-JSON body that a rule needs, unless it turns out to be empty. */
     private Outcome unread(FilterContext exchange, Asked asked) {
         Adapted adapted = adapted(Message.unread(asked.operation, asked.query, asked.fields::get));
         if (!NOT_JSON.equals(adapted.refused) || exchange.body().length() > 0) {
@@ -126,9 +126,9 @@ final class AdaptFilter implements Filter {
     }
 
     /**
-     * What rules may ask of a request's head, for whoever works elsewhere.
+     * A copy of the request data that rules read, for use on a worker.
      *
-     * @param charset of its body
+     * @param charset of the body
      */
     private record Asked(
             Operation operation, String query, Map<String, String> fields, String charset, boolean mayGetBody) {
@@ -242,7 +242,7 @@ final class AdaptFilter implements Filter {
         }
     }
 
-    /** What is to be adapted has to come as a whole, and uncoded. */
+    /** A response that will be adapted must be requested whole and uncompressed. */
     private void answer(FilterContext exchange, List<Operation> operations) {
         boolean reads = version.chain().readsAnswer(operations, OK);
         if (reads) {

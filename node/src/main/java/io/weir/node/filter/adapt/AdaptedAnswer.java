@@ -22,8 +22,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of the version that backends speak as one of the client's version. A JSON body that rules speak of is read as a
- * whole; all others pass as they come.
+ * Translates a response from the backend's version to the client's. JSON bodies that rules need are buffered; all
+ * others are streamed.
  */
 final class AdaptedAnswer implements AnswerTranslation {
     private static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "Invalid upstream response");
@@ -37,13 +37,13 @@ final class AdaptedAnswer implements AnswerTranslation {
     private ResponseHeaders fields = new ResponseHeaders();
     private int status;
     private String charset = "";
-    /** Null: it is not read, or no more. */
+    /** Null when not buffering. */
     private @Nullable ByteArrayOutputStream body;
 
     /**
-     * @param operations what the request was to each version
-     * @param host as the client named it
-     * @param toHead it answers a HEAD
+     * @param operations the request's operation in each version
+     * @param host as sent by the client
+     * @param toHead whether the request was a HEAD
      */
     AdaptedAnswer(
             AdaptedVersion version,
@@ -80,7 +80,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         }
     }
 
-    /** What names a version names the client's. */
+    /** Rewrites version references in headers to the client's version. */
     private void name() {
         for (String name : new String[] {"Location", "Content-Location"}) {
             String address = fields.value(name);
@@ -116,7 +116,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         return coding != null && !coding.toLowerCase(Locale.ROOT).equals("identity");
     }
 
-    /** Head now, body as it is: what comes of it is nothing to this any more. */
+    /** Sends the adapted head and passes the body through. */
     private void pass(Answer to) {
         Message message = Message.answer(operations, status, fields::value, null);
         try {
@@ -137,7 +137,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         return status == 204 || status == 205 || status == 304;
     }
 
-    /** Without a body, whatever the backend says of one. */
+    /** Responds without a body, whatever the backend declared. */
     private void empty(int told, Answer to) {
         if (isBodiless(told)) {
             fields.remove("content-length");
@@ -158,7 +158,7 @@ final class AdaptedAnswer implements AnswerTranslation {
     public void onData(byte[] data, Answer to) {
         ByteArrayOutputStream kept = body;
         if (kept == null) {
-            return; // it is too large, and that was said
+            return; // already reported as too large
         }
         if (kept.size() + data.length > version.mostBytes()) {
             body = null;
@@ -195,7 +195,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         }
     }
 
-    /** What is to be told, computed by whoever has the time. */
+    /** A prepared response, computed on the loop or a worker. */
     private interface Telling {
         void tell(Answer to);
     }

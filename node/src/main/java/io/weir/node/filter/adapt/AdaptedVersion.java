@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * A version that is an adaptation, compiled. Immutable.
+ * A compiled adapted version. Immutable.
  *
- * @param fieldsRead what rules read of a request's head
- * @param mostBytes longer JSON bodies are refused
- * @param smallBytes longer ones are adapted by workers: on a loop everybody else waits meanwhile
+ * @param fieldsRead the request headers that rules read
+ * @param mostBytes larger JSON bodies are rejected
+ * @param smallBytes larger bodies are adapted on workers, to keep the event loop free
  */
 public record AdaptedVersion(
         AdaptationChain chain, VersionNaming naming, List<FieldName> fieldsRead, int mostBytes, int smallBytes) {
-    /** A body's own bound is on its bytes; these are against what takes more than its bytes' worth of time. */
+    /** Guards against bodies whose processing time is out of proportion to their size. */
     static final JsonLimits LIMITS = new JsonLimits(100, 100_000, 1_000_000, Integer.MAX_VALUE, 10_000, false);
 
     /** With a few rules such a body is read, adapted and written within 200 µs. */
@@ -55,7 +55,7 @@ public record AdaptedVersion(
                 small(adaptations));
     }
 
-    /** Each rule may go through all of a body. */
+    /** Each rule may traverse the whole body. */
     private static int small(List<Adaptation> adaptations) {
         int rules = adaptations.stream()
                 .mapToInt(one -> Math.max(
@@ -70,18 +70,18 @@ public record AdaptedVersion(
         return new AdaptFilter(this, workers);
     }
 
-    /** For all versions of a document. */
+    /** Shared by all versions of a configuration. */
     public static BoundedWork workers(Executor workers) {
         return new BoundedWork(workers, PARALLEL, WAITING);
     }
 
-    /** Proves the examples that an adaptation has in a file. */
+    /** Verifies an adaptation's example file. */
     private static final class ProvedFiles {
         private static final int MAX_BYTES = 4 * 1024 * 1024;
 
         private ProvedFiles() {}
 
-        /** @throws StagingException when the file cannot be read, or an example does not hold */
+        /** @throws StagingException if the file cannot be read or an example fails */
         static void prove(Api.Version version, DocumentFiles files) {
             version.adapt()
                     .ifPresent(adaptation ->

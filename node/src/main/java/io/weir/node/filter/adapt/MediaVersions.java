@@ -6,7 +6,7 @@ import java.util.Locale;
 final class MediaVersions {
     private MediaVersions() {}
 
-    /** A list of media types or ranges, with another version wherever {@code from} is named. */
+    /** Replaces version {@code from} with {@code to} in a list of media types or ranges. */
     static String renamed(String types, String from, String to) {
         StringBuilder out = new StringBuilder();
         for (String type : types.split(",", -1)) {

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The backend is asked for the version that the gateway has chosen, and for no other: a request that names a second one could have the
- * policies of the first, and the response of the second.
+ * Ensures that the backend sees only the version that the gateway chose. A request that names two could otherwise pass
+ * the policies of one and get the response of the other.
  */
 public final class VersionNameFilter implements Filter {
     private static final Problem TWICE = Problem.of(400, "unknown-version", "The version is specified more than once");
@@ -25,7 +25,7 @@ public final class VersionNameFilter implements Filter {
     private final String chosen;
     private final List<String> others;
 
-    /** @param chosen one of the API's, whose versions are named in a header, a query or a media type */
+    /** @param chosen a version of an API that is versioned by header, query or media type */
     public VersionNameFilter(Api api, Api.Version chosen) {
         this.by = api.versioning().by();
         String name = by == Api.By.MEDIA_TYPE ? "accept" : api.versioning().name();

@@ -6,7 +6,7 @@ import io.weir.node.decide.route.Relocation;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How the version that a client names is named to the backend, and back. Immutable. */
+/** Translates version references between client and backend. Immutable. */
 final class VersionNaming {
     private final Api.Versioning versioning;
     private final String begin;
@@ -16,8 +16,8 @@ final class VersionNaming {
     private final @Nullable Relocation relocation;
 
     /**
-     * @param own the version that clients ask for
-     * @param other the one that they get
+     * @param own the client's version
+     * @param other the backend's version
      */
     VersionNaming(Api api, Api.Version own, Api.Version other) {
         this.versioning = api.versioning();
@@ -33,7 +33,7 @@ final class VersionNaming {
         return versioning.by();
     }
 
-    /** Of the field, or of the query's parameter, that has the version. */
+    /** The header or query parameter that carries the version. */
     String name() {
         return versioning.name();
     }
@@ -46,7 +46,7 @@ final class VersionNaming {
         return own;
     }
 
-    /** What a client's path has behind the version, or behind the api's path where it is named elsewhere or not at all. */
+    /** The client's path after the version segment, or after the API prefix if it has none. */
     String rest(String path) {
         String named = begin + "/" + own;
         if (versioning.by() == Api.By.PATH && isUnder(path, named)) {
@@ -59,7 +59,7 @@ final class VersionNaming {
         return path.startsWith(prefix) && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
     }
 
-    /** The path as the backend would have it of the other version's clients. */
+    /** The upstream path for a request in the backend's version. */
     String path(String rest) {
         String path = versioning.by() == Api.By.PATH ? begin + "/" + other + rest : begin + rest;
         return rewrite.map(rule -> rewritten(path, rule)).orElse(path.isEmpty() ? "/" : path);
@@ -74,7 +74,7 @@ final class VersionNaming {
         return joined.startsWith("/") ? joined : "/" + joined;
     }
 
-    /** The query with the other version, where it is named there. */
+    /** The query with the backend's version, if versioning is by query. */
     String query(String query) {
         return versioning.by() == Api.By.QUERY ? query(query, other) : query;
     }
@@ -93,20 +93,20 @@ final class VersionNaming {
                 .toString();
     }
 
-    /** Media types (of {@code Accept}, {@code Content-Type}) as the backend is to see them. */
+    /** Translates media types ({@code Accept}, {@code Content-Type}) for the backend. */
     String mediaTypes(String types) {
         return MediaVersions.renamed(types, own, other);
     }
 
-    /** And as the client is. */
+    /** Translates media types for the client. */
     String ownMediaTypes(String types) {
         return MediaVersions.renamed(types, other, own);
     }
 
     /**
-     * An address in an answer (RFC 9110 §10.2.2): one of the other version is the client's version's.
+     * Maps a URL in a response (RFC 9110 §10.2.2) to the client's version.
      *
-     * @param host as the client named it
+     * @param host as sent by the client
      */
     String location(String told, String host) {
         String address = relocation == null ? told : relocation.of(told, host, "");

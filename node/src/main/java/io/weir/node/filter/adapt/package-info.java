@@ -1,6 +1,6 @@
 /**
- * Versions that are adaptations of others: their requests made into those of the version that backends speak, the answers
- * back. The rules are {@code io.weir.config.adapt}'s. Open {@link io.weir.node.filter.adapt.AdaptFilter} first.
+ * Translates requests to the backend's API version and responses back, using the rules in {@code io.weir.config.adapt}.
+ * Start with {@link io.weir.node.filter.adapt.AdaptFilter}.
  */
 @NullMarked
 package io.weir.node.filter.adapt;

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Credential;
 import io.weir.policy.api.FilterContext;
 
-/** Lets in whoever has no credential; that nobody comes this far with a wrong one is {@link Examination}'s work. */
+/** Admits requests without a credential. {@link Examination} excludes those with an invalid one. */
 final class AnonymousAuthenticator implements Authenticator {
     static final String METHOD = "anonymous";
 

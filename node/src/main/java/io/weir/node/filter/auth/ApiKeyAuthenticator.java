@@ -9,14 +9,14 @@ import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** An API key in one place of the request. */
+/** Authenticates by an API key at one location of the request. */
 final class ApiKeyAuthenticator implements Authenticator {
     private final Credential.ApiKey place;
     private final Consumers consumers;
     private final Stripping stripping;
     private final Guesses guesses;
     private final FieldName field;
-    /** The field also as CGI reads it. */
+    /** Also matches the spellings that CGI treats as the same header. */
     private final FieldName spellings;
 
     private final byte[] name;
@@ -74,7 +74,7 @@ final class ApiKeyAuthenticator implements Authenticator {
         return place.scheme().orElse("ApiKey") + " realm=\"weir\"";
     }
 
-    /** Where the key is in the head's buffer (below 0: nowhere), which is not forwarded any more. */
+    /** Strips the key and returns its range in the head's buffer; negative if absent. */
     private long take(FilterContext exchange) {
         long range = find(exchange.head());
         if (range >= 0) {
@@ -87,7 +87,7 @@ final class ApiKeyAuthenticator implements Authenticator {
         if (place.place() == Credential.Place.HEADER
                 && scheme.length == 0
                 && Schemes.hasTwin(exchange.head(), field, spellings)) {
-            // Nobody examines it, whatever the policy forwards.
+            // Never verified, so dropped even if the policy forwards credentials.
             exchange.request().removeClientHeader(spellings);
         }
         return range;

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticate: looks at credentials in their order until it is decided who the request is from, and drops all of them
- * from what is forwarded. Whoever is not identified gets the same 401, whatever was wrong.
+ * Checks credentials in order until the caller is determined, and strips all of them from the forwarded request. Every
+ * failure gets the same 401, whatever the cause.
  */
 public final class AuthenticateFilter implements Filter {
     static final Problem UNAUTHENTICATED = Problem.of(401, "unauthenticated", "Authentication required");
@@ -39,7 +39,7 @@ public final class AuthenticateFilter implements Filter {
 
     private final Authenticator[] authenticators;
     private final LoginPages[] logins;
-    /** They take credentials out, which those that examine them leave where the policy forwards them. */
+    /** These always strip credentials, even if the policy forwards them. */
     private final Authenticator[] strippers;
 
     private final boolean forwards;
@@ -113,7 +113,7 @@ public final class AuthenticateFilter implements Filter {
         return freshness.isStale(exchange.nowNanos()) ? awaitRevocations(exchange) : examine(exchange);
     }
 
-    /** The node was away, or is cut off: a credential may be revoked that it takes for good. */
+    /** The node was down or is partitioned, so its revocation list may be stale. */
     private Outcome awaitRevocations(FilterContext exchange) {
         freshness.await(
                 exchange.nowNanos(),
@@ -135,7 +135,7 @@ public final class AuthenticateFilter implements Filter {
         return new Examination(this, exchange, authenticators, need).run();
     }
 
-    /** Whose page is asked for; of several with the same paths, whoever began the login that ends there. */
+    /** The login that owns the requested page. If several share its path, the one that started the flow. */
     private @Nullable LoginPages owner(RequestHead head) {
         LoginPages owner = null;
         for (LoginPages login : logins) {
@@ -146,22 +146,22 @@ public final class AuthenticateFilter implements Filter {
         return owner;
     }
 
-    /** Nobody has vouched for the credential: no backend gets it. */
+    /** Strips an unverified credential, so that no backend receives it. */
     void strip(int credential, FilterContext exchange) {
         strippers[credential].strip(exchange);
     }
 
-    /** What takes the credential of that number out, whatever the policy forwards. */
+    /** Strips the credential at this index even if the policy forwards credentials. */
     Authenticator stripper(int credential) {
         return strippers[credential];
     }
 
-    /** Whether a backend could read another credential than the one that was examined. */
+    /** Whether a backend could read a different credential from the verified one. */
     boolean isAmbiguous(int credential, RequestHead head) {
         return forwards && authenticators[credential].isRepeated(head);
     }
 
-    /** Whether everything of a consumer was revoked, whatever showed who it is. */
+    /** Whether the whole consumer is revoked, regardless of the credential. */
     boolean isRevoked(Identity identity) {
         return revocations.isRevoked(
                 Revocations.Kind.CONSUMER, identity.consumer().name());
@@ -216,10 +216,10 @@ public final class AuthenticateFilter implements Filter {
     }
 
     /**
-     * Sends a browser to a login that could let it in.
+     * Redirects a browser to a login that could satisfy the requirement.
      *
-     * @param end credentials from this one on do not count
-     * @return null: there is none, or it is no browser that wants a page
+     * @param end credentials from this index on are ignored
+     * @return null if there is no such login or the request is not a browser navigation
      */
     @Nullable
     Outcome beginLogin(FilterContext exchange, Need needed, Result[] results, Standing[] standings, int end) {
@@ -235,7 +235,7 @@ public final class AuthenticateFilter implements Filter {
         return null;
     }
 
-    /** Of the first credential that is no good. */
+    /** The reason for the first invalid credential. */
     private static DenialReason reason(Result[] results) {
         for (Result result : results) {
             if (result instanceof Result.Wrong wrong) {
@@ -248,7 +248,7 @@ public final class AuthenticateFilter implements Filter {
         return DenialReason.NO_CREDENTIAL;
     }
 
-    /** Whether somebody with that credential besides might be let in. */
+    /** Whether adding this credential could satisfy the requirement. */
     private static boolean wouldDo(int credential, Need needed, Standing[] standings) {
         Standing[] with = standings.clone();
         with[credential] = Standing.MET;
@@ -256,16 +256,16 @@ public final class AuthenticateFilter implements Filter {
     }
 
     /**
-     * Sends a browser to a login, for a page that is only for people who are known.
+     * Redirects a browser to a login for a page that requires authentication.
      *
-     * @return null: there is no login, or it is no browser that wants a page
+     * @return null if there is no login or the request is not a browser navigation
      */
     @Nullable
     Outcome askToLogIn(FilterContext exchange) {
         return logins.length > 0 && LoginPages.wantsPage(exchange.head()) ? logins[0].begin(exchange) : null;
     }
 
-    /** Somebody who may well have a good credential is not told that it is wrong. */
+    /** A credential that could not be checked must not be reported as invalid. */
     private static boolean isUndecided(Result[] results) {
         for (Result result : results) {
             if (result instanceof Result.Unavailable) {
@@ -275,7 +275,7 @@ public final class AuthenticateFilter implements Filter {
         return false;
     }
 
-    /** Who the first one shows, with what all of them allow and say. */
+    /** The first identity, with the scopes and claims of all. */
     private static Identity merged(List<Identity> all) {
         Identity first = all.get(0);
         Set<String> scopes = new LinkedHashSet<>();
@@ -288,7 +288,7 @@ public final class AuthenticateFilter implements Filter {
         return new Identity(first.consumer(), first.method(), scopes, claims, first.requestLines(), tenure);
     }
 
-    /** What somebody who has shown nothing can be asked for; none: nothing that can be said in a field. */
+    /** The challenges for a request without credentials; empty if no credential has one. */
     Set<String> challenges() {
         Set<String> challenges = new LinkedHashSet<>();
         for (Authenticator authenticator : authenticators) {

@@ -8,10 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What authentication keeps from one revision to the next: passwords that were checked lately,
- * and who guesses. Thread-safe. */
+/** Authentication state that outlives revisions: recent password checks and failed logins. Thread-safe. */
 public final class AuthenticationState {
-    /** Signatures that wait: about a second of work on one core (ECDSA and Ed25519 take half a millisecond). */
+    /** Queued signature checks: about one second on one core (ECDSA and Ed25519 take 0.5 ms). */
     private static final int MAX_WAITING = 2_000;
 
     private final PasswordChecks passwords;
@@ -29,12 +28,12 @@ public final class AuthenticationState {
         return passwords;
     }
 
-    /** Where what takes too long for a loop about signed requests is done. */
+    /** Runs signature work that is too slow for an event loop. */
     BoundedWork signatures() {
         return signatures;
     }
 
-    /** The same for all policies with the same terms: whoever guesses at one has guessed at all. */
+    /** Shared by policies with the same limit, so that failures count against all of them. */
     Guesses guesses(Optional<Guessing> terms) {
         return terms.map(some -> guesses.computeIfAbsent(some, one -> Guesses.of(one, limiters)))
                 .orElse(Guesses.NOT_COUNTED);

@@ -7,24 +7,23 @@ import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way to find out who a request is from. It drops the credential from what is forwarded ({@link Stripping}), whatever
- * comes of it. Thread-safe; called on the exchange's loop, never blocks.
+ * Verifies one kind of credential and strips it from the forwarded request ({@link Stripping}), whatever the result.
+ * Thread-safe; runs on the exchange's loop and never blocks.
  */
 interface Authenticator {
-    /** What an examination came to. */
     sealed interface Result {
         /** The request has no credential of this kind. */
         record Absent() implements Result {}
 
         record Known(Identity identity) implements Result {}
 
-        /** Good without being anybody's: somebody anonymous is let in. */
+        /** Admitted without an identity. */
         record Nobody() implements Result {}
 
         /**
-         * There is a credential, and it is no good; what exactly is wrong no client is told.
+         * The credential is invalid. Clients never see the reason.
          *
-         * @param guess if it may be one
+         * @param guess set if it counts as a failed login
          */
         record Wrong(@Nullable Guess guess, DenialReason reason) implements Result {
             Wrong(@Nullable Guess guess) {
@@ -36,13 +35,13 @@ interface Authenticator {
             }
         }
 
-        /** Good for whoever issued it, but it names nobody who is let in here: another one of the kind would be no better. */
+        /** Valid at its issuer, but the subject is not admitted here, so a new one would not help. */
         record Stranger() implements Result {}
 
-        /** Whether the credential is good cannot be found out now: nobody is let in with it, and nobody is told it is wrong. */
+        /** The credential cannot be checked now. It is neither accepted nor reported as invalid. */
         record Unavailable() implements Result {}
 
-        /** The exchange was answered ({@link FilterContext#deny} or {@link FilterContext#answer}): no other credential is looked at. */
+        /** A response was sent ({@link FilterContext#deny} or {@link FilterContext#answer}); no further credential is checked. */
         record Answered() implements Result {}
 
         /** {@link Later#examined} will be called, once, on the exchange's loop, after {@link #examine} has returned. */
@@ -57,7 +56,7 @@ interface Authenticator {
         Pending PENDING = new Pending();
     }
 
-    /** Where an examination that takes longer is answered. */
+    /** Receives an asynchronous result. */
     interface Later {
         /** @param result not {@link Result.Pending} */
         void examined(Result result);
@@ -65,28 +64,25 @@ interface Authenticator {
 
     Result examine(FilterContext exchange, Later later);
 
-    /**
-     * Drops the credential from what is forwarded without looking at it: another one has decided already. Whoever examines
-     * at some cost does less here.
-     */
+    /** Strips the credential after another has decided the request. Override this if verification is costly. */
     default void strip(FilterContext exchange) {
         examine(exchange, tooLate -> {});
     }
 
     /**
-     * Drops the credential from what is forwarded on a route that does not ask for it. What can be seen not to be for this
-     * gateway may be the backend's own, and stays.
+     * Strips the credential on a route that does not use it. One that is clearly not for this gateway may be the
+     * backend's own and is kept.
      */
     default void withhold(FilterContext exchange) {
         strip(exchange);
     }
 
-    /** Where people get such a credential; null: nowhere. */
+    /** The login flow that issues this credential, or null. */
     default @Nullable LoginPages login() {
         return null;
     }
 
-    /** Whether the request has more than one such credential: a backend that gets them could read another one than this. */
+    /** Whether the credential occurs more than once, so that a backend could read an unverified one. */
     default boolean isRepeated(RequestHead head) {
         return false;
     }
@@ -97,7 +93,7 @@ interface Authenticator {
      */
     String challenge(boolean wrong);
 
-    /** What a 401 asks for in {@code Accept-Signature} (RFC 9421 §5.1); empty for nothing. */
+    /** The {@code Accept-Signature} value of a 401 (RFC 9421 §5.1); empty for none. */
     default String wanted() {
         return "";
     }

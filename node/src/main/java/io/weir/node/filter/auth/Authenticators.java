@@ -52,8 +52,8 @@ final class Authenticators {
     }
 
     /**
-     * The client's certificate, which the listener has verified. One whose names lead to several consumers is nobody's. A
-     * certificate is read once, not for each request of its connection.
+     * Authenticates by the client certificate that the listener verified. A certificate that matches several consumers
+     * identifies none. Results are cached per certificate.
      */
     static final class MtlsAuthenticator implements Authenticator {
         private static final int MAX = 10_000;
@@ -63,7 +63,7 @@ final class Authenticators {
         private final Cache<X509Certificate, Read> seen =
                 Caffeine.newBuilder().weakKeys().maximumSize(MAX).build();
 
-        /** Connections may outlive the certificates that they began with. */
+        /** A connection may outlive its certificate. */
         private record Read(Result result, long endMillis) {}
 
         MtlsAuthenticator(Credential.Mtls mtls, Consumers consumers) {

@@ -13,10 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Authorize: only whom and what an access rule allows. Who has shown no credential where one might help is asked for it
- * (401); everybody else is refused (403).
- */
+/** Enforces an access rule. Returns 401 if a missing credential might grant access, otherwise 403. */
 public final class AuthorizeFilter implements Filter {
     private static final Problem FORBIDDEN = Problem.of(403, "forbidden", "Access denied");
 
@@ -26,8 +23,8 @@ public final class AuthorizeFilter implements Filter {
     private final FieldName[] hidden;
 
     /**
-     * @param authenticate what asks for credentials on the same route
-     * @param hidden fields that no rule sees, because they tell backends who calls
+     * @param authenticate the route's authentication filter
+     * @param hidden identity headers, which rules must not see
      */
     public AuthorizeFilter(AccessDecision decision, Optional<AuthenticateFilter> authenticate, FieldName[] hidden) {
         this.decision = decision;
@@ -67,7 +64,7 @@ public final class AuthorizeFilter implements Filter {
                 && decision.decide(subject.withoutCaller()) == Truth.UNKNOWN;
     }
 
-    /** Whose token lacks nothing but scopes can get another one with them (RFC 6750 §3.1). */
+    /** If the token lacks only scopes, lists them so that the client can get another (RFC 6750 §3.1). */
     private void askForScopes(FilterContext exchange, RequestSubject subject) {
         Identity identity = exchange.identity();
         Set<String> needed =

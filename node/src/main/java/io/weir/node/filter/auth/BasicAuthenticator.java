@@ -20,8 +20,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user name and a password (RFC 7617). A password is checked on the workers unless that was done lately. An unknown user's
- * is checked, too, against somebody else's hash, so that the answer takes as long.
+ * HTTP Basic authentication (RFC 7617). Passwords are checked on workers unless the result is cached. Unknown users are
+ * checked against another user's hash to equalize timing.
  */
 final class BasicAuthenticator implements Authenticator {
     private static final Problem OVERLOADED =
@@ -62,7 +62,7 @@ final class BasicAuthenticator implements Authenticator {
         return logins.putIfAbsent(username, login) == null;
     }
 
-    /** Lines as htpasswd writes them. Whoever has the name of a consumer is that consumer. */
+    /** Reads an htpasswd file. A user with a consumer's name is that consumer. */
     private void addAll(String file, AuthenticatorParts parts) {
         String text = new String(parts.ports().files().read(file, MAX_BYTES), StandardCharsets.UTF_8);
         int number = 0;

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /** All consumers of a revision, found by their names and API keys. Thread-safe. */
 public final class Consumers {
-    /** Longer keys are nobody's; it bounds what a request can make us hash. */
+    /** Bounds the hashing work per request; longer keys never match. */
     static final int MAX_KEY_LENGTH = 1024;
 
     private static final String API_KEY = "api-key";
 
-    /** The key is nobody's and never was, as far as the document says; other keys that are no good are not guesses. */
+    /** The key is not in the configuration. Only such keys count as failed logins. */
     static final Result UNKNOWN = new Result.Wrong(null);
 
     private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
@@ -40,7 +40,7 @@ public final class Consumers {
     private final KeyIndex index;
     private final Key[] keys;
 
-    /** @param result what is answered for it */
+    /** @param result returned when the key matches */
     private record Key(String sha256, long notBeforeMillis, long expiresMillis, Result result) {
         boolean isTimely() {
             if (notBeforeMillis == Long.MIN_VALUE && expiresMillis == Long.MAX_VALUE) {
@@ -95,7 +95,7 @@ public final class Consumers {
         return new Identity(plan, method, Set.of(), Map.of(), IdentityFields.lines(plan), tenure);
     }
 
-    /** Somebody whom the document does not declare. */
+    /** An identity for a caller that the configuration does not declare. */
     Identity undeclared(String name, String method) {
         return identity(new ConsumerPlan(name, Set.of(), name.getBytes(StandardCharsets.UTF_8)), method);
     }
@@ -104,25 +104,25 @@ public final class Consumers {
         return all;
     }
 
-    /** The document's consumer of that name, or null. */
+    /** The configured consumer with this name, or null. */
     @Nullable
     ConsumerPlan find(String name) {
         return plans.get(name);
     }
 
-    /** Whom tokens of {@code issuer} mean: who is declared with that subject, else the consumer of that name, or null. */
+    /** The consumer declared with this issuer and subject, else the one named like the subject, or null. */
     @Nullable
     ConsumerPlan bySubject(String issuer, String subject) {
         ConsumerPlan declared = bySubject.get(new Consumer.TokenSubject(issuer, subject));
         return declared == null ? plans.get(subject) : declared;
     }
 
-    /** Whether a consumer has this subject among its tokens. */
+    /** Whether a consumer declares this issuer and subject. */
     boolean isDeclared(String issuer, String subject) {
         return bySubject.containsKey(new Consumer.TokenSubject(issuer, subject));
     }
 
-    /** The declared consumer {@code name}, as {@code method} shows it. */
+    /** The identity of a declared consumer authenticated by {@code method}. */
     Identity named(String name, String method) {
         ConsumerPlan plan = plans.get(name);
         if (plan == null) {
@@ -131,7 +131,7 @@ public final class Consumers {
         return identity(plan, method);
     }
 
-    /** Known, wrong or {@link #UNKNOWN}: whose key {@code buffer[start, end)} is. */
+    /** Looks up the key in {@code buffer[start, end)}: valid, invalid or {@link #UNKNOWN}. */
     Result byKey(byte[] buffer, int start, int end) {
         if (end - start > MAX_KEY_LENGTH) {
             return Result.WRONG;
@@ -156,7 +156,7 @@ public final class Consumers {
         return index.find(scratch.hash);
     }
 
-    /** Whether it is a key of the document, good or not. */
+    /** Whether the key is configured, valid or not. */
     boolean knowsKey(byte[] buffer, int start, int end, boolean encoded) {
         byte[] key = encoded ? SCRATCH.get().key : buffer;
         int from = encoded ? 0 : start;
@@ -164,7 +164,7 @@ public final class Consumers {
         return to >= from && to - from <= MAX_KEY_LENGTH && find(key, from, to) != KeyIndex.NOBODY;
     }
 
-    /** The same for a key that is still percent-encoded, as queries have it. */
+    /** Like {@link #byKey} for a percent-encoded key from a query. */
     Result byEncodedKey(byte[] buffer, int start, int end) {
         byte[] key = SCRATCH.get().key;
         int length = QueryBytes.decode(buffer, start, end, key);

@@ -8,7 +8,7 @@ import io.weir.policy.api.FilterContext;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the credentials of one request in their order. On the exchange's loop. */
+/** Checks the credentials of one request in order. Runs on the exchange's loop. */
 final class Examination implements Authenticator.Later {
     private final AuthenticateFilter filter;
     private final FilterContext exchange;
@@ -40,7 +40,7 @@ final class Examination implements Authenticator.Later {
                 continue;
             }
             if (authenticator instanceof ForwardAuthenticator) {
-                // What it answers is final: a login that stands before it could never begin.
+                // Its response is final, so a login listed before it must start now.
                 Outcome begun = filter.beginLogin(exchange, need, results, standings, next);
                 if (begun != null) {
                     return begun;
@@ -75,7 +75,7 @@ final class Examination implements Authenticator.Later {
         }
     }
 
-    /** What was found out; a guess is counted before anything is answered to it. */
+    /** Records a result. A failed login is counted before any response is sent. */
     private Outcome take(Authenticator.Result examined) {
         DenialReason flaw = flaw(examined);
         Authenticator.Result result = flaw == null ? examined : Authenticator.Result.Wrong.because(flaw);
@@ -92,7 +92,7 @@ final class Examination implements Authenticator.Later {
         return result instanceof Authenticator.Result.Answered ? Outcome.ANSWERED : Outcome.CONTINUE;
     }
 
-    /** Why a credential that is good by itself does not count here; null: it does. */
+    /** The reason to reject an otherwise valid credential, or null. */
     private @Nullable DenialReason flaw(Authenticator.Result examined) {
         if (!(examined instanceof Authenticator.Result.Known known)) {
             return null;
@@ -114,7 +114,7 @@ final class Examination implements Authenticator.Later {
         return Outcome.ANSWERED;
     }
 
-    /** Nobody is let in as somebody anonymous with a credential that is wrong. */
+    /** A request with an invalid credential is never admitted as anonymous. */
     private Standing standing(Authenticator.Result result) {
         boolean good = result instanceof Authenticator.Result.Known || result instanceof Authenticator.Result.Nobody;
         return good && !(wrong && authenticators[next] instanceof AnonymousAuthenticator)

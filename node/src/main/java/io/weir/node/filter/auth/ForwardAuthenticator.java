@@ -21,15 +21,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another server decides about each request. 2xx lets it in; a redirect or a 4xx is what the client is answered; anything
- * else, or nothing, is no decision.
+ * Delegates each decision to an auth server. 2xx admits the request; a redirect or 4xx is relayed to the client;
+ * anything else counts as unavailable.
  */
 final class ForwardAuthenticator implements Authenticator {
     private static final FieldName AUTHORIZATION = FieldName.of("authorization");
     private static final int MAX_BYTES = 64 * 1024;
-    /** Requests that are asked about at the same time. */
+    /** Limit on concurrent calls. */
     private static final int MAX_ASKED = 5_000;
-    /** What a client needs of an answer that is passed on. */
+    /** Response headers relayed to the client. */
     private static final List<String> PASSED_ON =
             List.of("Location", "WWW-Authenticate", "Set-Cookie", "Cache-Control", "Retry-After");
 
@@ -77,11 +77,11 @@ final class ForwardAuthenticator implements Authenticator {
                     MAX_BYTES,
                     List.of()));
         } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e); // the workers have too much to do
+            return CompletableFuture.failedFuture(e); // the workers are overloaded
         }
     }
 
-    /** What only the decider may say is not let through from outside; nor is a credential that is meant for it. */
+    /** Strips headers that only the auth server may set, and credentials meant for it. */
     @Override
     public void strip(FilterContext exchange) {
         for (FieldName name : told) {
@@ -153,14 +153,14 @@ final class ForwardAuthenticator implements Authenticator {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    /** What a decider is told about a request. Immutable. */
+    /** Builds the request to the auth server. Immutable. */
     private static final class ForwardedQuestion {
         private static final FieldName COOKIE = FieldName.of("cookie");
 
         private final List<String> copied;
         private final FieldName[] names;
 
-        /** @param copied fields of the request that are told as they are */
+        /** @param copied request headers sent unchanged */
         ForwardedQuestion(List<String> copied) {
             this.copied = copied;
             this.names = copied.stream().map(FieldName::of).toArray(FieldName[]::new);
@@ -177,7 +177,7 @@ final class ForwardAuthenticator implements Authenticator {
                     fields.put(copied.get(i), value);
                 }
             }
-            // Last, so that nothing a client sends stands in their place.
+            // Set last, so that client headers cannot override them.
             fields.keySet().removeIf(name -> name.regionMatches(true, 0, "X-Forwarded-", 0, 12));
             String query = head.text(head.queryStart(), head.queryEnd());
             String path = head.text(head.pathStart(), head.pathEnd());

@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the fields of a policy's {@code forward} for an identity. Immutable. */
+/** Renders a policy's {@code forward} headers for an identity. Immutable. */
 final class ForwardedFields {
     private static final byte[] NONE = new byte[0];
 
@@ -19,7 +19,7 @@ final class ForwardedFields {
         this.templates = templates;
     }
 
-    /** Ready lines; a field of which a part is not known is left out. */
+    /** Encoded header lines. A header with a missing value is omitted. */
     byte[] lines(Identity identity) {
         if (templates.isEmpty()) {
             return NONE;
@@ -61,7 +61,7 @@ final class ForwardedFields {
         };
     }
 
-    /** Objects within objects are not spelled. */
+    /** Nested objects are not rendered. */
     private static String claim(@Nullable Object value) {
         if (value instanceof Collection<?> values) {
             boolean plain = values.stream().allMatch(ForwardedFields::isPlain);

@@ -1,9 +1,9 @@
 package io.weir.node.filter.auth;
 
 /**
- * A credential that may have been guessed.
+ * A failed credential that may be a brute-force attempt.
  *
- * @param name whom it was tried for; empty where a credential has no name beside it
- * @param start where it is in the head's buffer
+ * @param name the targeted user; empty if the credential has no name
+ * @param start its offset in the head's buffer
  */
 record Guess(String name, int start, int end) {}

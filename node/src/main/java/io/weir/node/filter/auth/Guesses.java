@@ -24,16 +24,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Slows guessing. What is wrong takes a token of exact limits of the cluster before it is answered: of its address, and, where
- * there is a name, of the name and of both. Where nothing is left the answer is 429, and this node listens to nobody of
- * that key until there is a token again. So the cluster says "wrong" exactly as often as the limits let it; a good credential
- * is counted nowhere, and costs one look at a table that is usually empty. Thread-safe, never blocks.
+ * Throttles brute-force attempts. Before its response, each failure takes a token from exact cluster-wide limits: per
+ * address and, if there is a name, per name and per pair. Without a token the response is 429, and this node rejects
+ * that key until one is available. The cluster therefore reports exactly as many failures as the limits allow. A valid
+ * credential is not counted and costs one lookup in a usually empty table. Thread-safe, never blocks.
  */
 final class Guesses {
     /** {@link Taker#charged} will be called. */
     static final long WAIT = -1;
 
-    /** For policies that do not slow guessing. */
+    /** For policies without a failure limit. */
     static final Guesses NOT_COUNTED = new Guesses(new Limiter[0]);
 
     private static final Problem TOO_MANY =
@@ -49,7 +49,7 @@ final class Guesses {
     private final Map<GuessKey, Long> untilNanos = new ConcurrentHashMap<>();
     private final GuessPrints prints = new GuessPrints();
 
-    /** What was counted lately: a client that goes on with a key that has died does not guess. */
+    /** Recently counted credentials. A client that repeats an obsolete key is not guessing. */
     private final Cache<GuessKey, Boolean> seen = Caffeine.newBuilder()
             .maximumSize(MAX_SEEN)
             .expireAfterWrite(Duration.ofMinutes(10))
@@ -65,7 +65,7 @@ final class Guesses {
         for (int i = 0; i < made.length; i++) {
             int times = i == made.length - 1 ? 1 : WIDER;
             made[i] = limiters.of(new Policy.RateLimit(
-                    // No policy of a document can have such a name.
+                    // Cannot clash with a configured policy name.
                     "wrong credentials by " + COUNTED[i] + ", " + terms.failures() + " in " + terms.per(),
                     new RequestKey(RequestKey.Kind.ADDRESS, ""),
                     rate * times,
@@ -75,13 +75,13 @@ final class Guesses {
         return new Guesses(made);
     }
 
-    /** Receives what became of a guess that had to wait. */
+    /** Receives the result of an asynchronous charge. */
     interface Taker {
-        /** @param pauseNanos how long nothing more is to be heard; 0: it was within the limits */
+        /** @param pauseNanos how long to block further attempts; 0 if within the limits */
         void charged(long pauseNanos);
     }
 
-    /** Whether nothing is heard from there now, for {@code name} (may be empty) or at all; then the exchange is answered. */
+    /** Whether the client is blocked, entirely or for {@code name} (may be empty). If so, sends the response. */
     boolean isRefused(FilterContext exchange, String name) {
         if (untilNanos.isEmpty()) {
             return false;
@@ -115,8 +115,8 @@ final class Guesses {
     }
 
     /**
-     * Counts it. The answer is a pause in nanoseconds (0: none, go on), or {@link #WAIT}: then {@code taker} is called,
-     * once, on the exchange's loop, after this has returned.
+     * Counts a failure. Returns the block time in nanoseconds (0 for none) or {@link #WAIT}, in which case {@code
+     * taker} is called once on the exchange's loop after this returns.
      */
     long charge(FilterContext exchange, Guess guess, Taker taker) {
         if (limiters.length == 0) {
@@ -130,7 +130,7 @@ final class Guesses {
         return new Charge(exchange, prints.keys(address, guess.name()), print, taker).run();
     }
 
-    /** One guess on its way through the limits, the widest first, so that what an address can make us remember is bounded. */
+    /** Charges the limits from the widest to the narrowest, which bounds the state that one address can create. */
     private final class Charge implements Limiter.Waiter {
         private final FilterContext exchange;
         private final List<GuessKey> keys;
@@ -195,8 +195,8 @@ final class Guesses {
     }
 
     /**
-     * Under which keys guesses are counted, the same on every node, and what is remembered of a credential: a MAC under a key
-     * that this process drew, of which it could not be guessed. Thread-safe.
+     * Derives limit keys, identical on every node, and credential fingerprints. A fingerprint is a MAC under a random
+     * per-process key and does not reveal the credential. Thread-safe.
      */
     private static final class GuessPrints {
         private static final int IPV6_BYTES = 16;
@@ -212,7 +212,7 @@ final class Guesses {
             macKey = new SecretKeySpec(drawn, "HmacSHA256");
         }
 
-        /** By address (IPv6: by the network, which one customer has whole), and, if there is a name, by that and by both. */
+        /** Keys for the address (IPv6: its network, which one customer controls) and, if given, the name and the pair. */
         List<GuessKey> keys(byte[] address, String name) {
             byte[] network = network(address);
             GuessKey byAddress = key(0, network, new byte[0]);
@@ -236,7 +236,7 @@ final class Guesses {
             return GuessKey.of(bytes);
         }
 
-        /** Of the credential {@code buffer[guess.start, guess.end)} from {@code address}. */
+        /** The fingerprint of {@code buffer[guess.start, guess.end)} sent from {@code address}. */
         GuessKey of(byte[] address, Guess guess, byte[] buffer) {
             try {
                 Mac mac = Mac.getInstance("HmacSHA256");
@@ -253,7 +253,7 @@ final class Guesses {
         }
     }
 
-    /** Bytes that something is counted or remembered under, one character each. */
+    /** A binary key, stored as one character per byte. */
     private record GuessKey(String text) {
         static GuessKey of(byte[] bytes) {
             return new GuessKey(new String(bytes, StandardCharsets.ISO_8859_1));
@@ -263,7 +263,7 @@ final class Guesses {
             return text.getBytes(StandardCharsets.ISO_8859_1);
         }
 
-        /** It may be made of what somebody typed. */
+        /** Redacted, because it may contain user input. */
         @Override
         public String toString() {
             return "GuessKey";

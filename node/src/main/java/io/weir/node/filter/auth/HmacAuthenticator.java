@@ -13,15 +13,18 @@ import java.util.EnumSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Fields signed with a shared secret, the way of draft-cavage-http-signatures and of Kong; by the same rules as signatures. */
+/**
+ * Verifies headers signed with a shared secret, as in draft-cavage-http-signatures and Kong. Follows the same rules as
+ * message signatures.
+ */
 final class HmacAuthenticator implements Authenticator {
     private static final FieldName AUTHORIZATION = FieldName.of("authorization");
     private static final byte[] HMAC = {'h', 'm', 'a', 'c'};
     private static final byte[] SIGNATURE = {'s', 'i', 'g', 'n', 'a', 't', 'u', 'r', 'e'};
 
     /**
-     * Where a request may come only once, a node that starts must refuse those that are dated up to so far ahead: they may
-     * have come before. Seconds.
+     * In seconds. With replay protection, a starting node must reject requests dated up to this far ahead, because they
+     * may have been seen before.
      */
     private static final long MAX_AHEAD_ONCE = 10;
 
@@ -80,7 +83,7 @@ final class HmacAuthenticator implements Authenticator {
                 guess);
     }
 
-    /** Every digest that is signed must be the body's. */
+    /** Every signed digest must match the body. */
     private static @Nullable Predicate<byte[]> body(HmacInput input, SignedRequest request) {
         boolean old = input.covers("digest");
         boolean current = input.covers("content-digest");

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which authenticate policies the routes of each host have. A client sends a cookie, and often its other credentials, to all
- * of a host, so what one route asks for arrives at the others as well. Immutable, thread-safe.
+ * The authenticate policies used on each host. Clients send cookies, and often other credentials, to the whole host, so
+ * one route's credentials also reach the others. Immutable, thread-safe.
  */
 public final class HostCredentials {
     private static final String EVERY_HOST = "";

@@ -12,16 +12,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The fields that tell a backend who calls. From outside they are never let through, on no route of a document that has an
- * authenticate policy; nor is one that differs by {@code _} instead of {@code -}, because many backends cannot tell them
- * apart.
+ * The headers that identify the caller to backends. If any authenticate policy exists, they are stripped from client
+ * requests on all routes. So are variants with {@code _} for {@code -}, which many backends treat as equal.
  */
 public final class IdentityFields {
     private static final List<String> ALWAYS = List.of("X-Consumer-Name", "X-Consumer-Groups", "X-Consumer-Plan");
 
     private IdentityFields() {}
 
-    /** All of them; none when nobody is ever identified. */
+    /** All identity headers; empty if no policy authenticates. */
     public static FieldName[] of(GatewayDocument document) {
         List<String> names = new ArrayList<>();
         for (Policy policy : document.policies()) {
@@ -34,7 +33,7 @@ public final class IdentityFields {
         return names.stream().distinct().map(FieldName::loose).toArray(FieldName[]::new);
     }
 
-    /** What a decider tells backends, but for what clients may well send themselves: credentials. */
+    /** The headers that an auth server passes to backends, except credentials, which clients may send themselves. */
     private static List<String> toldBy(Credential credential) {
         if (!(credential instanceof Credential.ForwardAuth forward)) {
             return List.of();
@@ -46,7 +45,7 @@ public final class IdentityFields {
                 .toList();
     }
 
-    /** The ready lines that every backend gets about an identified consumer. */
+    /** The encoded header lines that backends receive for a consumer. */
     static byte[] lines(ConsumerPlan consumer) {
         StringBuilder lines = new StringBuilder();
         append(lines, ALWAYS.get(0), FieldTexts.value(consumer.name()));

@@ -10,15 +10,15 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cookies of logins: {@code NAME} has the session, and begins with {@code COUNT.} when {@code NAME.1} and the following
- * ones have the rest of it, because browsers keep 4096 bytes of each. {@code NAME-STATE} is a login under way. Immutable.
+ * OIDC cookies. {@code NAME} holds the session. Browsers limit a cookie to 4096 bytes, so a longer session starts with
+ * {@code COUNT.} and continues in {@code NAME.1} and so on. {@code NAME-STATE} holds a login in progress. Immutable.
  */
 final class LoginCookies {
-    /** With name and attributes within what browsers keep. */
+    /** Leaves room for name and attributes within the browser limit. */
     static final int MAX_LENGTH = Sessions.MAX_PART_LENGTH;
 
     private static final int STATE_PART = 8;
-    /** What is sealed is longer: a backend's own cookie of such a name passes. */
+    /** Sealed values are longer, so a backend's shorter cookie with such a name is forwarded. */
     private static final int MIN_STATE_LENGTH = 100;
 
     private final String session;
@@ -27,7 +27,7 @@ final class LoginCookies {
         this.session = session;
     }
 
-    /** None of them is forwarded, but the session where the policy wants it. */
+    /** Strips all login cookies, except the session if the policy forwards it. */
     void drop(FilterContext exchange, boolean keepsSession) {
         for (String name : Cookies.names(exchange.head(), session)) {
             boolean ofSession = name.length() == session.length() || isPart(name);
@@ -50,7 +50,7 @@ final class LoginCookies {
                 && (int) value - (int) (value >>> 32) >= MIN_STATE_LENGTH;
     }
 
-    /** The session that a request has, or null when it has none, or one that is over. */
+    /** The request's session, or null if absent or expired. */
     @Nullable
     SessionToken read(RequestHead head, Sessions sessions) {
         long range = Cookies.range(head, session);
@@ -67,7 +67,7 @@ final class LoginCookies {
         return sessions.open(Sha256.scratch(buffer, start, end), buffer, start, end);
     }
 
-    /** The session of a value that is yet to be sent. */
+    /** Opens a cookie value that has not been sent yet. */
     static @Nullable SessionToken open(String value, Sessions sessions) {
         byte[] whole = value.getBytes(StandardCharsets.ISO_8859_1);
         return sessions.open(Sha256.scratch(whole, 0, whole.length), whole, 0, whole.length);
@@ -84,11 +84,11 @@ final class LoginCookies {
     }
 
     /**
-     * Gives the browser a session in place of the one it had.
+     * Replaces the browser's session.
      *
-     * @param value empty: none
-     * @param attributes behind each cookie
-     * @param gone the same for a cookie that is to be forgotten
+     * @param value empty deletes it
+     * @param attributes appended to each cookie
+     * @param gone the attributes that delete a cookie
      */
     void write(FilterContext exchange, String value, String attributes, String gone) {
         int parts = (value.length() + MAX_LENGTH - 1) / MAX_LENGTH;

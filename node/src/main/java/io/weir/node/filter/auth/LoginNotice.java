@@ -5,10 +5,10 @@ import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A problem as a page for people, with one way to go on.
+ * An HTML error page with an optional link.
  *
- * @param action what the link says; empty: there is none
- * @param target on this host
+ * @param action the link text; empty for no link
+ * @param target a URL on this host
  */
 record LoginNotice(String title, String text, String action, String target) {
     private static final String PAGE =
@@ -34,7 +34,7 @@ record LoginNotice(String title, String text, String action, String target) {
         return new LoginNotice(title, text, newAction, newTarget);
     }
 
-    /** With the problem's status. */
+    /** Sends the page with the problem's status. */
     void answer(FilterContext exchange, Problem problem) {
         exchange.response().addHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
         exchange.response().addHeader("X-Content-Type-Options", "nosniff");
@@ -48,7 +48,7 @@ record LoginNotice(String title, String text, String action, String target) {
         exchange.response().send(problem.status(), "text/html; charset=utf-8", page.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** For text and for values between quotes. */
+    /** Escapes HTML text and quoted attribute values. */
     private static String escaped(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")

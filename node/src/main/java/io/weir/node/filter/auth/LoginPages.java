@@ -20,8 +20,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * What the gateway answers itself about logins at one issuer: browsers are sent there, come back on the callback path, and
- * are then where they wanted to be. Ends each exchange that it is given. Thread-safe.
+ * The gateway's login endpoints for one issuer: redirects browsers to the issuer, handles the callback and returns them
+ * to the original page. Always ends the exchange. Thread-safe.
  */
 final class LoginPages {
     private static final Problem FAILED = Problem.of(403, "login-failed", "Login failed");
@@ -68,7 +68,7 @@ final class LoginPages {
                 || isPath(head, logout) && (method == Method.GET || method == Method.POST);
     }
 
-    /** Whether the browser brings back what it was sent for here, rather than with another client of the issuer. */
+    /** Whether the callback belongs to a login started here, not by another client of the issuer. */
     boolean began(RequestHead head) {
         String state = isPath(head, callback) ? parameter(head, "state") : "";
         String ticket = Logins.isState(state) ? Cookies.value(head, logins.cookie(state)) : null;
@@ -80,7 +80,7 @@ final class LoginPages {
                 && Arrays.equals(head.buffer(), head.pathStart(), head.pathEnd(), path, 0, path.length);
     }
 
-    /** A browser that goes to a page, not a script, form or picture in one. */
+    /** Whether this is a browser navigation rather than a script, form or image request. */
     static boolean wantsPage(RequestHead head) {
         if (head.method() != Method.GET && head.method() != Method.HEAD || head.indexOf(REQUESTED_WITH, 0) >= 0) {
             return false;
@@ -104,7 +104,7 @@ final class LoginPages {
         return isPath(head, login) ? begin(exchange, wanted(parameter(head, "to"))) : leave(exchange);
     }
 
-    /** Sends the browser to the issuer, and afterwards back to the page that it asks for now. */
+    /** Starts a login that returns to the requested page. */
     Outcome begin(FilterContext exchange) {
         return begin(exchange, asked(exchange.head()));
     }
@@ -146,7 +146,7 @@ final class LoginPages {
         return Outcome.ANSWERED;
     }
 
-    /** How the browser reached this host: scheme and authority. */
+    /** The external scheme and authority. */
     private String base(FilterContext exchange) {
         if (policy.baseUrl().isPresent()) {
             return policy.baseUrl().get().toString();
@@ -156,18 +156,18 @@ final class LoginPages {
         return host == null || host.isEmpty() ? "" : scheme + host.toLowerCase(Locale.ROOT);
     }
 
-    /** Path and query of the request, as a place {@link #onThisHost}. */
+    /** The request's path and query, sanitized by {@link #onThisHost}. */
     private static String asked(RequestHead head) {
         String query = head.text(head.queryStart(), head.queryEnd());
         return onThisHost(head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** What somebody names as the page to go to; nothing that could end a field. */
+    /** Sanitizes a client-supplied return URL against header injection. */
     private static String wanted(String page) {
         return page.startsWith("/") && page.chars().allMatch(c -> c > 0x20 && c < 0x7f) ? onThisHost(page) : "/";
     }
 
-    /** Always on this host: one slash, then something that is none, and put behind {@link #base}. */
+    /** Prevents open redirects: the result has exactly one leading slash and is appended to {@link #base}. */
     private static String onThisHost(String page) {
         return "/" + page.replaceFirst("^/+", "");
     }
@@ -178,8 +178,7 @@ final class LoginPages {
         boolean possible = Logins.isState(state) && head.method() == Method.GET;
         String ticket = possible ? Cookies.value(head, logins.cookie(state)) : null;
         if (ticket == null) {
-            // Somebody who went back to this page, or has logged in with another tab meanwhile, is where she wanted to
-            // be.
+            // Not an error if the user is already logged in, e.g. after navigating back or using another tab.
             boolean in = wantsPage(head) && cookies.read(head, logins.sessions()) != null;
             return in ? redirect(exchange, 302, base(exchange) + "/") : fail(exchange, "/");
         }
@@ -218,7 +217,10 @@ final class LoginPages {
         return deny(exchange, FAILED);
     }
 
-    /** Where the callback is, the path of a login can hardly lead to another route; else the page itself begins one. */
+    /**
+     * The retry link. A login path next to the callback is almost certainly on the same route; otherwise the original
+     * page starts the login.
+     */
     private String again(String returnTo) {
         return folder(policy.login()).equals(folder(policy.callback()))
                 ? policy.login() + "?to=" + URLEncoder.encode(returnTo, StandardCharsets.UTF_8)
@@ -229,7 +231,7 @@ final class LoginPages {
         return path.substring(0, path.lastIndexOf('/'));
     }
 
-    /** Somebody whom the issuer knows, and who is not let in here: another login would end the same way. */
+    /** Rejects a user who is valid at the issuer but not admitted here. Another login would not help. */
     Outcome refuse(FilterContext exchange, Problem problem) {
         if (wantsPage(exchange.head())) {
             LoginNotice.of(
@@ -241,7 +243,7 @@ final class LoginPages {
         return deny(exchange, problem);
     }
 
-    /** The issuer says that sessions have ended (OpenID Connect Back-Channel Logout §2.5). */
+    /** Handles a logout request from the issuer (OpenID Connect Back-Channel Logout §2.5). */
     private Outcome endSessions(FilterContext exchange) {
         Outcome collected = exchange.body().collect(MAX_FORM_LENGTH, () -> exchange.resume(readLogout(exchange)));
         return collected == Outcome.CONTINUE ? readLogout(exchange) : collected;
@@ -253,7 +255,7 @@ final class LoginPages {
         if (range < 0) {
             return answered(exchange, 400);
         }
-        // A token in its compact form has nothing that forms encode.
+        // A compact token needs no form decoding.
         byte[] token = Arrays.copyOfRange(form, (int) (range >>> 32), (int) range);
         exchange.loop()
                 .execute(() -> logins.endSessions(
@@ -280,7 +282,7 @@ final class LoginPages {
         return redirect(exchange, 303, logins.afterLogout(base(exchange)));
     }
 
-    /** @param value empty: the browser forgets the one that it has */
+    /** @param value empty deletes the session cookie */
     void setSession(FilterContext exchange, String value) {
         long most = policy.session().lifetime().toSeconds();
         cookies.write(
@@ -290,12 +292,12 @@ final class LoginPages {
                 attributes(exchange, "/", 0));
     }
 
-    /** Browsers take cookies with that prefix for all of a host only (RFC 6265bis §4.1.3.2), and from no other host. */
+    /** {@code __Host-} cookies must cover the whole host and cannot be set by another (RFC 6265bis §4.1.3.2). */
     private String loginPath() {
         return isForHost() ? "/" : policy.callback();
     }
 
-    /** Then cookies of logins come with every request, too: they are not kept for longer than they are good for. */
+    /** If so, login cookies accompany every request and are kept only while they are valid. */
     private boolean isForHost() {
         return policy.session().cookie().startsWith("__Host-");
     }

@@ -13,8 +13,8 @@ import io.weir.protocol.http.value.Cookies;
 import org.jspecify.annotations.Nullable;
 
 /**
- * People with browsers: cookies have their session. Whoever has none is sent to a login by {@link AuthenticateFilter}, when
- * no other credential will do.
+ * Authenticates browsers by session cookie. Without a session or another sufficient credential, {@link
+ * AuthenticateFilter} starts a login.
  */
 final class OidcAuthenticator implements Authenticator {
     private static final Object NOTHING = new Object();
@@ -50,7 +50,7 @@ final class OidcAuthenticator implements Authenticator {
         return pages;
     }
 
-    /** A session that is over is none: its cookie outlives it, and says nothing about who sends it. */
+    /** An expired session counts as absent, not invalid, because cookies outlive their sessions. */
     @Override
     public Result examine(FilterContext exchange, Later later) {
         strip(exchange);
@@ -69,7 +69,7 @@ final class OidcAuthenticator implements Authenticator {
         return known(exchange, session);
     }
 
-    /** @param value of the cookie from now on; empty: the session is over; null: as it was */
+    /** @param value the new cookie value; empty if the session has ended, null if unchanged */
     private Result refreshed(FilterContext exchange, SessionToken old, @Nullable String value) {
         SessionToken session = old;
         if (value != null) {
@@ -93,11 +93,11 @@ final class OidcAuthenticator implements Authenticator {
 
     private void setSession(FilterContext exchange, String value) {
         pages.setSession(exchange, value);
-        // The backend may let caches store its answer, with this person's cookie in it (RFC 9111 §7.3).
+        // The backend may allow caching, which would store this user's cookie (RFC 9111 §7.3).
         exchange.response().addHeader("Cache-Control", "no-store");
     }
 
-    /** What was concluded holds as long as this document and nothing more is revoked. */
+    /** Cached until the configuration or the revocation list changes. */
     private Result concluded(SessionToken session) {
         long version = revocations.version();
         Object concluded = session.concluded(this, version, NOTHING);

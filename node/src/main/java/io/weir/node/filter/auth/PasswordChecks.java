@@ -17,9 +17,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Checks passwords on the workers and remembers what came of it, for a while and for so many. What is remembered is found
- * by a MAC under a key that this process drew: neither passwords nor anything that they could be guessed from are kept.
- * Whoever asks the same while a check runs waits for that one. Thread-safe.
+ * Checks passwords on workers and keeps results in a bounded, expiring cache. Its keys are MACs under a random
+ * per-process key, so nothing stored allows offline guessing. Concurrent identical checks are coalesced. Thread-safe.
  */
 final class PasswordChecks {
     private static final int MAX = 20_000;
@@ -30,7 +29,7 @@ final class PasswordChecks {
             Caffeine.newBuilder().maximumSize(MAX).expireAfterWrite(KEPT).buildAsync();
     private final ThreadLocal<Mac> mac;
 
-    /** Half of a MAC: who can find another question with the same one needs 2^64 tries online. */
+    /** Half of a MAC. Finding a collision takes 2^64 online attempts. */
     private record Question(long high, long low) {}
 
     PasswordChecks(Executor workers) {
@@ -51,12 +50,12 @@ final class PasswordChecks {
     }
 
     /**
-     * Whether {@code password} is what {@code hash} was made of.
+     * Whether {@code password} matches {@code hash}.
      *
-     * @param username part of the question, so that the answers for several users are apart
-     * @param hashText as the document has it
-     * @return completes on a worker; done already when the answer is known
-     * @throws RejectedExecutionException too many checks wait
+     * @param username part of the cache key, to keep users separate
+     * @param hashText as configured
+     * @return completes on a worker, or is already complete if cached
+     * @throws RejectedExecutionException if the queue is full
      */
     CompletableFuture<Boolean> check(String username, String hashText, PasswordHash hash, byte[] password) {
         Question question = question(username, hashText, password);
@@ -72,7 +71,7 @@ final class PasswordChecks {
         }
     }
 
-    /** A stable number from 0 to {@code below - 1} that nobody outside can foretell. */
+    /** A stable, unpredictable number from 0 to {@code below - 1}. */
     int choose(String username, int below) {
         byte[] digest = mac.get().doFinal(username.getBytes(StandardCharsets.UTF_8));
         return Math.floorMod(ByteBuffer.wrap(digest).getInt(), below);

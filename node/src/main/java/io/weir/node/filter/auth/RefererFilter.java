@@ -15,10 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Takes credentials out of {@code Referer}: browsers send the query of a page with what the page loads and links to (RFC 9110
- * §10.1.3).
- */
+/** Strips credentials from {@code Referer}. Browsers send a page's query with its subrequests and links (RFC 9110 §10.1.3). */
 public final class RefererFilter implements Filter {
     private static final FieldName REFERER = FieldName.of("referer");
 

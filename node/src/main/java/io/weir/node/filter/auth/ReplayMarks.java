@@ -5,16 +5,16 @@ import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Makes the marks of signed requests that may come once. */
+/** Creates the marks that detect replays of signed requests. */
 final class ReplayMarks {
     private ReplayMarks() {}
 
-    /** By a nonce, which the holder of a key must not use again. */
+    /** Based on a nonce, which must be unique per key. */
     static Mark of(String keyId, String nonce, long created, long leeway, long until) {
         return of('n', keyId, nonce.getBytes(StandardCharsets.ISO_8859_1), created, leeway, until);
     }
 
-    /** By everything that is signed. */
+    /** Based on the signature base. */
     static Mark of(String keyId, byte[] base, long created, long leeway, long until) {
         return of('b', keyId, base, created, leeway, until);
     }

@@ -29,14 +29,14 @@ final class RequestSubject implements Subject {
     private final @Nullable Identity identity;
     private final FieldName[] hidden;
 
-    /** @param hidden fields that no rule sees, because they tell backends who calls */
+    /** @param hidden identity headers, which rules must not see */
     RequestSubject(FilterContext exchange, @Nullable Identity identity, FieldName[] hidden) {
         this.exchange = exchange;
         this.identity = identity;
         this.hidden = hidden;
     }
 
-    /** The same request if nothing were known of who makes it. */
+    /** The same request without an identity. */
     RequestSubject withoutCaller() {
         return new RequestSubject(exchange, null, hidden);
     }
@@ -152,9 +152,8 @@ final class RequestSubject implements Subject {
     }
 
     /**
-     * The fields of a request by their names in lower case; all values of a name with commas between (RFC 9110 §5.3). Reads
-     * the head when it is asked. What shows or tells who calls is not there: credentials are nobody's business, and what a
-     * client says of itself is not true.
+     * A lazy view of the request headers by lower-case name; repeated values are comma-joined (RFC 9110 §5.3). Omits
+     * credentials, which are secret, and identity headers, which clients could forge.
      */
     private static final class RequestFields extends AbstractMap<String, String> {
         private static final FieldName[] SECRET = {
@@ -164,7 +163,7 @@ final class RequestSubject implements Subject {
         private final RequestHead head;
         private final FieldName[] hidden;
 
-        /** @param hidden further names that are not there */
+        /** @param hidden further headers to omit */
         RequestFields(RequestHead head, FieldName[] hidden) {
             this.head = head;
             this.hidden = hidden;

@@ -10,9 +10,9 @@ final class Schemes {
     private Schemes() {}
 
     /**
-     * The {@link QueryBytes#range} of what follows the scheme in the first field {@code name} that has it; -1: none has.
+     * The {@link QueryBytes#range} after the scheme in the first matching header; -1 if none.
      *
-     * @param lower the scheme in lower case; empty: all of the first field
+     * @param lower the lower-case scheme; empty selects the first header's whole value
      */
     static long find(RequestHead head, FieldName name, byte[] lower) {
         for (int field = head.indexOf(name, 0); field >= 0; field = head.indexOf(name, field + 1)) {
@@ -26,13 +26,13 @@ final class Schemes {
         return -1;
     }
 
-    /** Whether the head has more than one field {@code name}. */
+    /** Whether the header occurs more than once. */
     static boolean isRepeated(RequestHead head, FieldName name) {
         int first = head.indexOf(name, 0);
         return first >= 0 && head.indexOf(name, first + 1) >= 0;
     }
 
-    /** Whether there is a field that is not {@code name}, but that CGI takes for it. */
+    /** Whether there is another header that CGI treats as {@code name}. */
     static boolean hasTwin(RequestHead head, FieldName name, FieldName spellings) {
         for (int field = head.indexOf(spellings, 0); field >= 0; field = head.indexOf(spellings, field + 1)) {
             if (head.indexOf(name, field) != field) {

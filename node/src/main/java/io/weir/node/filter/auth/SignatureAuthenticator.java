@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A signature over parts of the request (RFC 9421). What it must cover and how old it may be is looked at before any key,
- * so that nothing about keys shows; a shared secret is then tried on the loop, a public key beside it.
+ * Verifies HTTP message signatures (RFC 9421). Coverage and age are checked before the key lookup, so they reveal
+ * nothing about keys. Shared secrets are verified on the loop, public keys on a worker.
  */
 final class SignatureAuthenticator implements Authenticator {
     private static final FieldName INPUT = FieldName.of("signature-input");
@@ -88,7 +88,7 @@ final class SignatureAuthenticator implements Authenticator {
         return new SignedExamination(exchange, later, parts, claim(exchange.head(), input, base, request)).begin();
     }
 
-    /** Of several the first whose key is one of ours: others may be meant for somebody else. */
+    /** The first signature with a known key; others may be meant for other recipients. */
     private SignatureInput choose(List<SignatureInput> found) {
         for (SignatureInput one : found) {
             if (keys.knows(one.keyId())) {
@@ -112,7 +112,7 @@ final class SignatureAuthenticator implements Authenticator {
                 new Guess("", head.valueStart(field), head.valueEnd(field)));
     }
 
-    /** Of the nonce, which is the key's; else of what is signed, because some signatures can be spelled in several ways. */
+    /** Uses the key's nonce, or else the signature base, because some signatures are malleable. */
     private Replays.@Nullable Mark mark(SignatureInput input, byte[] base) {
         boolean once = policy.replay() == Replay.REFUSE
                 || policy.replay() == Replay.NONCE && !input.nonce().isEmpty();
@@ -144,7 +144,7 @@ final class SignatureAuthenticator implements Authenticator {
         }
     }
 
-    /** Whether there is anything of a signature; it is not forwarded any more. */
+    /** Strips the signature headers and returns whether there were any. */
     private boolean take(FilterContext exchange) {
         boolean there =
                 exchange.head().indexOf(INPUT, 0) >= 0 || exchange.head().indexOf(SIGNATURE, 0) >= 0;
@@ -155,7 +155,7 @@ final class SignatureAuthenticator implements Authenticator {
         return there;
     }
 
-    /** Signatures may be in several fields, but not in those that only CGI takes for the same. */
+    /** Signature headers may repeat, but not in spellings that only CGI treats as equal. */
     @Override
     public boolean isRepeated(RequestHead head) {
         return Schemes.hasTwin(head, INPUT, INPUT_SPELLINGS);

@@ -29,7 +29,7 @@ final class SignatureKeys {
     private final List<Key> all = new ArrayList<>();
     private final Revocations revocations;
 
-    /** @param known who has it */
+    /** @param known the result that identifies its owner */
     private record Key(String id, VerificationKey key, long notBefore, long expires, Authenticator.Result known) {
         boolean isTimely(long nowMillis) {
             return nowMillis >= notBefore && nowMillis < expires;
@@ -37,10 +37,10 @@ final class SignatureKeys {
     }
 
     /**
-     * Blocks on the disk.
+     * Does blocking file I/O.
      *
-     * @param method what identities are said to be shown by
-     * @throws StagingException when a key cannot be used
+     * @param method the authentication method recorded in identities
+     * @throws StagingException if a key is unusable
      */
     SignatureKeys(AuthenticatorParts parts, Set<SignatureAlgorithm> accepted, String method) {
         Consumers consumers = parts.consumers();
@@ -95,8 +95,8 @@ final class SignatureKeys {
     }
 
     /**
-     * Keys that may have signed with {@code algorithm} (empty: any). For an id that nobody has another one's keys are
-     * taken, always the same, so that the answer takes as long; what they verify counts for nothing.
+     * The keys that may have signed with {@code algorithm} (empty for any). An unknown id maps to fixed decoy keys to
+     * equalize timing; their result is discarded.
      */
     Candidates candidates(String id, String algorithm) {
         List<Key> keys = byId.get(id);
@@ -110,7 +110,7 @@ final class SignatureKeys {
         return all.isEmpty() ? List.of() : List.of(all.get(Math.floorMod(id.hashCode(), all.size())));
     }
 
-    /** Some keys, of which one may have made a signature. */
+    /** The keys that may have made a signature. */
     static final class Candidates {
         private final List<Key> keys;
         private final boolean real;
@@ -122,12 +122,15 @@ final class SignatureKeys {
             this.revocations = revocations;
         }
 
-        /** Not worth another thread. */
+        /** Whether verification is fast enough for the event loop. */
         boolean isQuick() {
             return keys.stream().allMatch(key -> key.key().isQuick());
         }
 
-        /** Who signed; wrong when the key is not good now; null: nobody who is known. All are tried, whichever it is. */
+        /**
+         * Returns the signer, an invalid result if the key is not currently valid, or null if no key matches. Always
+         * tries every key.
+         */
         Authenticator.@Nullable Result verify(byte[] base, byte[] signature, long nowMillis) {
             Authenticator.Result found = null;
             for (Key key : keys) {

@@ -12,19 +12,19 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One signed request on its way to be believed: first the signature, then the body, which nobody need receive for somebody
- * unknown, and last whether it came before, so that nothing that fails uses up its one time. On the exchange's loop.
+ * Verifies one signed request. The signature comes first, so that no body is read for an unknown caller. The replay
+ * check comes last, so that a failed request does not consume its mark. Runs on the exchange's loop.
  */
 final class SignedExamination {
-    /** Larger ones are not hashed on a loop. */
+    /** Larger bodies are hashed on a worker. */
     private static final int QUICK_BODY_BYTES = 32 * 1024;
 
     /**
-     * What is to be verified.
+     * The inputs of a verification.
      *
-     * @param base what is signed
-     * @param body whether a body is the one that is signed; null when none is
-     * @param mark what must not come again; null when it may
+     * @param base the signature base
+     * @param body tests the body against the signed digest; null if none is signed
+     * @param mark null without replay protection
      */
     record Claim(
             Candidates candidates,
@@ -58,7 +58,7 @@ final class SignedExamination {
         return known == null ? new Result.Wrong(claim.guess()) : known;
     }
 
-    /** Works beside the loop, and goes on upon it. */
+    /** Runs on a worker and continues on the loop. */
     private Result aside(Supplier<Result> what, UnaryOperator<Result> then) {
         boolean taken = work.take(() -> {
             Result found = what.get();

@@ -4,10 +4,9 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 
 /**
- * Takes credentials out of what is forwarded, as the policy wants it. Authenticators use this instead of the exchange's own
- * methods.
+ * Strips credentials according to the policy. Authenticators use this instead of the exchange's own methods.
  *
- * @param keeps the policy forwards credentials: nothing that is examined is taken out
+ * @param keeps whether the policy forwards verified credentials
  */
 record Stripping(boolean keeps) {
     void field(FilterContext exchange, FieldName name) {

@@ -13,8 +13,8 @@ import io.weir.protocol.http.RequestHead;
 import java.util.Arrays;
 
 /**
- * A token that is sent as it is (RFC 6750). One that was seen before costs its hash and two look-ups, and allocates
- * nothing; about a new one somebody has to be asked.
+ * Authenticates bearer tokens (RFC 6750). A cached token costs one hash and two lookups, without allocation; a new one
+ * is validated first.
  */
 final class TokenAuthenticator implements Authenticator {
     private static final String JWT = "jwt";
@@ -44,7 +44,7 @@ final class TokenAuthenticator implements Authenticator {
                 revocations);
     }
 
-    /** For tokens that their issuer is asked about (RFC 7662). */
+    /** For tokens validated by introspection (RFC 7662). */
     static TokenAuthenticator of(Credential.Introspection policy, AuthenticatorParts parts) {
         Revocations revocations = parts.ports().revocations();
         String issuer = policy.issuer().orElse("");
@@ -80,7 +80,7 @@ final class TokenAuthenticator implements Authenticator {
         return outcome == null ? Result.PENDING : result(outcome);
     }
 
-    /** Without verifying what nobody asks about any more. */
+    /** Skips verification. */
     @Override
     public void strip(FilterContext exchange) {
         location.take(exchange);
@@ -101,7 +101,7 @@ final class TokenAuthenticator implements Authenticator {
         return location.isRepeated(head);
     }
 
-    /** Whether a bearer token has shown who it is. */
+    /** Whether the identity comes from a bearer token. */
     static boolean hasShown(Identity identity) {
         return identity.method().equals(JWT) || identity.method().equals(INTROSPECTION);
     }
@@ -119,7 +119,7 @@ final class TokenAuthenticator implements Authenticator {
         return outcome instanceof TokenJudge.Outcome.Bad bad ? Result.Wrong.because(bad.reason()) : Result.UNAVAILABLE;
     }
 
-    /** What was concluded holds as long as this document and nothing more is revoked. */
+    /** Cached until the configuration or the revocation list changes. */
     private Result result(VerifiedToken token) {
         long version = revocations.version();
         Object concluded = token.concluded(this, version, NOTHING);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes identities of what tokens say: who of the document's consumers it is, or somebody who is only named there. */
+/** Maps token claims to a configured consumer or to an undeclared identity. */
 final class TokenIdentities {
     private static final int MAX_NAME_LENGTH = 256;
 
@@ -29,7 +29,7 @@ final class TokenIdentities {
         this(consumers, revocations, issuer, mapping, method, ConsumerPlan.ALL_GROUPS);
     }
 
-    /** @param keptGroups patterns of the groups that the claims still have */
+    /** @param keptGroups patterns of the groups retained in the claims */
     TokenIdentities(
             Consumers consumers,
             Revocations revocations,
@@ -51,7 +51,7 @@ final class TokenIdentities {
         return !id.isEmpty() && revocations.isRevoked(Revocations.Kind.TOKEN, id);
     }
 
-    /** Null when the claims name nobody, somebody who is not let in, or a token that is revoked. */
+    /** Null if the subject is missing or not admitted, or the token is revoked. */
     @Nullable
     Identity of(Map<String, Object> claims) {
         String subject = Claims.text(claims, mapping.consumer());
@@ -65,12 +65,12 @@ final class TokenIdentities {
         return declared == null && mapping.declaredOnly() ? null : identity(claims, subject, declared);
     }
 
-    /** A consumer that the subject only has the name of: rules, limits and backends could not tell the two apart. */
+    /** Whether the subject merely shares a consumer's name. Rules, limits and backends would confuse the two. */
     private boolean isNameOfAnother(String subject) {
         return !mapping.byName() && !consumers.isDeclared(issuer, subject) && consumers.find(subject) != null;
     }
 
-    /** Why {@link #of} finds nobody. */
+    /** The reason why {@link #of} returns null. */
     DenialReason denial(Map<String, Object> claims) {
         if (isRevoked(claims)) {
             return DenialReason.REVOKED;

@@ -11,7 +11,7 @@ import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Where a token is in a request: by default {@code Authorization: Bearer} (RFC 6750 §2.1). Immutable. */
+/** The location of a token in a request, by default {@code Authorization: Bearer} (RFC 6750 §2.1). Immutable. */
 final class TokenLocation {
     static final long NONE = -1;
 
@@ -22,7 +22,7 @@ final class TokenLocation {
     private final Place place;
     private final String name;
     private final FieldName field;
-    /** The field also as CGI reads it. */
+    /** Also matches the spellings that CGI treats as the same header. */
     private final FieldName spellings;
 
     private final byte[] parameter;
@@ -39,7 +39,7 @@ final class TokenLocation {
         this.stripping = stripping;
     }
 
-    /** The token's range in the head's buffer, or {@link #NONE}. It is not forwarded. */
+    /** Strips the token and returns its range in the head's buffer, or {@link #NONE}. */
     long take(FilterContext exchange) {
         long range = find(exchange.head());
         if (range != NONE) {
@@ -50,7 +50,7 @@ final class TokenLocation {
             }
         }
         if (place == Place.HEADER && scheme.length == 0 && Schemes.hasTwin(exchange.head(), field, spellings)) {
-            // Nobody examines it, whatever the policy forwards.
+            // Never verified, so dropped even if the policy forwards credentials.
             exchange.request().removeClientHeader(spellings);
         }
         return range;
@@ -64,7 +64,7 @@ final class TokenLocation {
         };
     }
 
-    /** The same without taking it out. */
+    /** Like {@link #take}, without stripping. */
     long find(RequestHead head) {
         return switch (place) {
             case HEADER -> Schemes.find(head, field, scheme);

@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes out of a request what other routes of its host ask for: a backend that receives the session or the key of a client
- * could use it there.
+ * Strips credentials meant for other routes of the host. A backend could otherwise use a client's session or key on
+ * those routes.
  */
 public final class WithholdFilter implements Filter {
     private final Authenticator[] others;
@@ -23,9 +23,9 @@ public final class WithholdFilter implements Filter {
     }
 
     /**
-     * @param own the route's own policy, which deals with what it asks for itself; null: none
-     * @param others the policies of the host
-     * @return empty: there is nothing that could arrive
+     * @param own the route's policy, which handles its own credentials; may be null
+     * @param others the host's policies
+     * @return empty if there is nothing to strip
      */
     public static Optional<Filter> of(
             Policy.@Nullable Authenticate own, Map<Policy.Authenticate, AuthenticateFilter> others) {
@@ -41,7 +41,7 @@ public final class WithholdFilter implements Filter {
         return withheld.isEmpty() ? Optional.empty() : Optional.of(new WithholdFilter(withheld.values()));
     }
 
-    /** A route that forwards credentials on purpose gets those that it does not ask for, too, but for logins. */
+    /** A route that forwards credentials also gets those it does not use, except login sessions. */
     private static boolean isWithheld(Credential credential, Policy.@Nullable Authenticate own) {
         if (own != null && own.requirement().credentials().contains(credential)) {
             return false;
@@ -49,7 +49,7 @@ public final class WithholdFilter implements Filter {
         if (credential instanceof Credential.Oidc oidc) {
             return own == null || !own.forwardCredentials() || !hasSession(own, oidc.session());
         }
-        // Certificates are not forwarded, and only a decider knows whose credential it is.
+        // Certificates are not forwarded, and only an auth server can recognize its own credentials.
         boolean sent = !(credential instanceof Credential.Mtls)
                 && !(credential instanceof Credential.Anonymous)
                 && !(credential instanceof Credential.ForwardAuth);

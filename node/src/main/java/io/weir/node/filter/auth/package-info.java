@@ -1,6 +1,6 @@
 /**
- * Authentication: who a request is from. Sees {@code state} and {@code decide}. Open {@link
- * io.weir.node.filter.auth.AuthenticateFilter} first; each kind of credential is an {@link
+ * Authentication. Depends on {@code state} and {@code decide}. Start with {@link
+ * io.weir.node.filter.auth.AuthenticateFilter}; each kind of credential has an {@link
  * io.weir.node.filter.auth.Authenticator}.
  */
 @NullMarked

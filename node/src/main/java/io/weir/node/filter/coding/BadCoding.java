@@ -1,10 +1,10 @@
 package io.weir.node.filter.coding;
 
-/** What was sent is not in the coding that it says. */
+/** The body is not valid in its declared content coding. */
 final class BadCoding extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** @param what follows "the body" */
+    /** @param what completes a sentence that starts with "the body" */
     BadCoding(String what) {
         super(what);
     }

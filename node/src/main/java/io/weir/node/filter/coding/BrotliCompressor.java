@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /** Brotli (RFC 7932). */
 final class BrotliCompressor implements Compressor {
-    /** 256 KiB: what a larger one would save costs as much again for each answer under way. */
+    /** 256 KiB. A larger window would cost that much more memory per active response. */
     private static final int WINDOW_BITS = 18;
 
     private final EncoderJNI.Wrapper encoder;
@@ -24,7 +24,7 @@ final class BrotliCompressor implements Compressor {
         }
     }
 
-    /** Whether this machine has its native part. */
+    /** Whether the native library is available. */
     static boolean isAvailable() {
         return Brotli4jLoader.isAvailable();
     }
@@ -50,7 +50,7 @@ final class BrotliCompressor implements Compressor {
     private void push(EncoderJNI.Operation operation, int length, Consumer<byte[]> out) {
         encoder.push(operation, length);
         pull(out);
-        // What waits to be pulled holds up what is asked for.
+        // Pending output blocks the operation.
         while (encoder.isSuccess() && isUndone(operation)) {
             encoder.push(operation, 0);
             pull(out);

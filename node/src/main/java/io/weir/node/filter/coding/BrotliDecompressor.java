@@ -59,7 +59,7 @@ final class BrotliDecompressor implements Decompressor {
         }
     }
 
-    /** Maybe of nothing: when its output was pulled, it says that it needs more although it could go on. */
+    /** May push no input: after its output is pulled, the decoder requests input even if it could continue. */
     private void push() {
         asked = true;
         int length = Math.min(INPUT, data.length - position);

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What {@code Content-Encoding} says. */
+/** Parses {@code Content-Encoding}. */
 public final class CodedFields {
 
-    /** Nobody needs more in a row, and each costs. */
+    /** Limit on stacked codings. More are never needed, and each has a cost. */
     private static final int MAX = 3;
 
     private CodedFields() {}
 
-    /** In the order in which they were applied; empty: there is one that is none of {@code known}, or there are too many. */
+    /** The codings in the order applied; empty if one is not in {@code known} or there are too many. */
     static Optional<List<ContentCoding>> codings(String field, List<ContentCoding> known) {
         List<ContentCoding> codings = new ArrayList<>(1);
         for (String element : field.split(",", -1)) {

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this machine can do: brotli and zstd have native parts, which not every system runs. */
+/** Creates compressors and decompressors. Brotli and zstd need native libraries that some platforms lack. */
 final class Codings {
     private static final Logger LOG = LoggerFactory.getLogger(Codings.class);
 
@@ -25,7 +25,7 @@ final class Codings {
         };
     }
 
-    /** Those of them that work here. A node that cannot do one does without, which its clients are not told otherwise. */
+    /** The codings that work on this node. Unavailable ones are simply not offered to clients. */
     static List<ContentCoding> available(String policy, List<ContentCoding> wanted) {
         for (ContentCoding coding : wanted) {
             if (!isAvailable(coding)) {
@@ -61,7 +61,7 @@ final class Codings {
         private static final Logger LOG = LoggerFactory.getLogger(ZstdCompressor.class);
         private static final boolean AVAILABLE = loads();
 
-        /** 256 KiB; RFC 9659 allows 8 MiB, which each answer under way would have to hold. */
+        /** 256 KiB. RFC 9659 allows 8 MiB, but each active response holds a window. */
         private static final int WINDOW_BITS = 18;
 
         private static final FastThreadLocal<ByteBuffer[]> SCRATCH = new FastThreadLocal<>() {
@@ -83,7 +83,7 @@ final class Codings {
             context.setLevel(level).setWindowLog(WINDOW_BITS).setChecksum(false);
         }
 
-        /** Whether this machine has its native part. */
+        /** Whether the native library is available. */
         static boolean isAvailable() {
             return AVAILABLE;
         }

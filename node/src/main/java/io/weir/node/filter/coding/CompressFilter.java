@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** compress: answers go out in the coding that the client likes best (RFC 9110 §12.5.3). */
+/** The {@code compress} policy: encodes responses in the client's preferred coding (RFC 9110 §12.5.3). */
 public final class CompressFilter implements Filter {
     static final FieldName ACCEPT_ENCODING = FieldName.of("accept-encoding");
     private static final FieldName IF_MATCH = FieldName.of("if-match");
 
-    /** Each takes up to 1.5 MiB: event streams, say, are under way for hours. */
+    /** Active compressors per loop. Each takes up to 1.5 MiB, and event streams can last for hours. */
     private static final int MAX_AT_WORK = 256;
 
     private static final FastThreadLocal<int[]> AT_WORK = new FastThreadLocal<>() {
@@ -49,8 +49,8 @@ public final class CompressFilter implements Filter {
     }
 
     /**
-     * What the client got with a weak tag here has a strong one at the backend, which If-Match compares strongly (RFC 9110
-     * §13.1.1). A tag that is weak there, too, matches neither way.
+     * Restores tags that compression weakened, because If-Match compares strongly (RFC 9110 §13.1.1). A tag that is
+     * also weak at the backend never matches.
      */
     private static void strengthen(FilterContext exchange) {
         if (exchange.head().indexOf(IF_MATCH, 0) < 0) {
@@ -63,7 +63,7 @@ public final class CompressFilter implements Filter {
         }
     }
 
-    /** Outside of quotes; within a tag {@code W/} is part of it. */
+    /** Removes {@code W/} outside quotes only. */
     static String strong(String tags) {
         StringBuilder strong = new StringBuilder(tags.length());
         boolean quoted = false;
@@ -83,7 +83,7 @@ public final class CompressFilter implements Filter {
         return types.contains(contentType);
     }
 
-    /** One that {@link #compressor} gave is closed. */
+    /** Called when a compressor from {@link #compressor} is closed. */
     void ended() {
         AT_WORK.get()[0]--;
     }
@@ -92,7 +92,7 @@ public final class CompressFilter implements Filter {
         return policy.leastBytes();
     }
 
-    /** Null: this loop has so many at work that another would be a danger to its memory. */
+    /** Null if this loop has reached its limit of active compressors. */
     @Nullable
     Compressor compressor(ContentCoding coding) {
         int[] count = AT_WORK.get();

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer on its way through a compressor: each part comes out before the next is looked at, so that nothing is held back.
- * What is coded already, a part of something, or nobody asked for goes on as it is.
+ * Compresses a response, flushing after each chunk so that nothing is delayed. Passes it through if it is already
+ * encoded or partial, or if the client accepts no coding.
  */
 final class CompressedAnswer implements AnswerTranslation {
     private static final byte[] NOTHING = {};
@@ -46,7 +46,7 @@ final class CompressedAnswer implements AnswerTranslation {
         int status = head.status();
         long length = head.fields().contentLength();
         if (status == 304) {
-            // The answer that it stands for may have been compressed: then its tag was a weak one.
+            // The response it validates may have been compressed, with a weak tag.
             to.asIs(
                     status,
                     (coding.isPresent() ? lines.weakTag() : lines)
@@ -61,7 +61,7 @@ final class CompressedAnswer implements AnswerTranslation {
         }
     }
 
-    /** RFC 9110 §7.7, RFC 9111 §5.2.2.6: some answers are not to be changed. */
+    /** Some responses must not be transformed (RFC 9110 §7.7, RFC 9111 §5.2.2.6). */
     private boolean isFit(AnswerLines lines) {
         String type = lines.value("content-type");
         String coded = lines.joined("content-encoding");
@@ -117,7 +117,7 @@ final class CompressedAnswer implements AnswerTranslation {
         }
         data = NOTHING;
         position = 0;
-        if (left != 0) { // the end, which is next then, lets everything out
+        if (left != 0) { // otherwise the end follows and flushes everything
             known.flush(coded -> say(coded, to));
         }
         return false;

@@ -2,18 +2,18 @@ package io.weir.node.filter.coding;
 
 import java.util.function.Consumer;
 
-/** Compresses one body. Holds native memory until it is closed. One thread, the same from its beginning to its end. */
+/** Compresses one body. Holds native memory until closed. Confined to one thread. */
 interface Compressor extends AutoCloseable {
-    /** So much is taken at once; a loop has it done within a millisecond. */
+    /** The maximum input per call, which takes under a millisecond. */
     int PIECE = 16 * 1024;
 
-    /** Takes up to {@link #PIECE} bytes; what they became may come later. */
+    /** Consumes up to {@link #PIECE} bytes; output may be buffered. */
     void add(byte[] data, int from, int length, Consumer<byte[]> out);
 
-    /** All that was taken comes out. */
+    /** Emits all buffered output. */
     void flush(Consumer<byte[]> out);
 
-    /** The same, and the end. */
+    /** Flushes and ends the stream. */
     void finish(Consumer<byte[]> out);
 
     @Override

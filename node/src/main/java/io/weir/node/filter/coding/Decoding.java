@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A body on its way out of its codings, within bounds: what comes out is asked for piece by piece, so that little can become
- * much only as far as somebody wants it. One thread at a time.
+ * Decodes a body's content codings within limits. Output is pulled in chunks, so a decompression bomb expands only as
+ * far as it is read. Not thread-safe.
  */
 final class Decoding implements AutoCloseable {
     private static final byte[] NOTHING = {};
 
-    /** Less is no danger, whatever it was made of. */
+    /** Output below this size is exempt from the ratio limit. */
     private static final long FREE = 64 * 1024;
 
-    /** In the order of decoding: what was applied last comes first. */
+    /** In decoding order, the reverse of the order applied. */
     private final List<Decompressor> steps = new ArrayList<>(2);
 
     private final long[] made;
@@ -24,9 +24,9 @@ final class Decoding implements AutoCloseable {
     private byte[] data = NOTHING;
 
     /**
-     * @param codings in the order in which they were applied, as {@code Content-Encoding} has them
-     * @param mostBytes of what comes out, also between two of the codings
-     * @param mostRatio of that to what was given; 0: any
+     * @param codings in the order of {@code Content-Encoding}
+     * @param mostBytes the output limit of each stage
+     * @param mostRatio the limit on output relative to input; 0 for none
      */
     Decoding(List<ContentCoding> codings, long mostBytes, int mostRatio) {
         for (int i = codings.size() - 1; i >= 0; i--) {
@@ -37,18 +37,18 @@ final class Decoding implements AutoCloseable {
         this.mostRatio = mostRatio;
     }
 
-    /** More comes out than is allowed. */
+    /** The output exceeds a limit. */
     static final class TooLarge extends Exception {
         private static final long serialVersionUID = 1;
     }
 
-    /** Takes more, when {@link #next} has nothing any more. */
+    /** Supplies more input once {@link #next} is exhausted. */
     void give(byte[] more) {
         given += more.length;
         data = more;
     }
 
-    /** The next piece of what was given; empty: that was all. */
+    /** The next output chunk; empty when the input is used up. */
     byte[] next() throws BadCoding, TooLarge {
         return next(steps.size() - 1);
     }
@@ -75,7 +75,7 @@ final class Decoding implements AutoCloseable {
         }
     }
 
-    /** All has been given: was it whole? */
+    /** Checks that the input was complete. */
     void finish() throws BadCoding {
         for (Decompressor step : steps) {
             if (!step.isComplete()) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** decompress: filters that follow, and backends, get the request's body without its content coding (RFC 9110 §8.4). */
+/** The {@code decompress} policy: decodes request bodies for later filters and backends (RFC 9110 §8.4). */
 public final class DecompressFilter implements Filter {
     private static final Problem UNKNOWN = Problem.of(415, "unsupported-media-type", "Unsupported content encoding");
     private static final List<FieldName> OF_CODED_BYTES = List.of(
@@ -40,7 +40,7 @@ public final class DecompressFilter implements Filter {
         }
         Optional<List<ContentCoding>> applied = CodedFields.codings(coded, codings);
         if (applied.isEmpty()) {
-            // RFC 9110 §15.5.16: what would be taken
+            // RFC 9110 §15.5.16: list the supported codings.
             exchange.response().addHeader("Accept-Encoding", accepted.isEmpty() ? "identity" : accepted);
             return deny(exchange, UNKNOWN);
         } else if (exchange.body().length() > policy.mostBytes()) {
@@ -57,7 +57,7 @@ public final class DecompressFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    /** The body of a request on its way out of its codings, piece by piece; refused as soon as it shows that it is a bomb. */
+    /** Decodes a request body in chunks and rejects it as soon as it exceeds a limit. */
     private static final class DecodedRequest implements RequestTranslation {
         static final Problem TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large")
                 .withDetail("The decompressed body exceeds the limit.");
@@ -97,7 +97,7 @@ public final class DecompressFilter implements Filter {
             return false;
         }
 
-        /** Nothing at all is an empty body, in whatever coding. */
+        /** Zero bytes are an empty body in any coding. */
         @Override
         public void onEnd(byte[] trailers, Request to) {
             try {

@@ -1,17 +1,17 @@
 package io.weir.node.filter.coding;
 
-/** Decodes one coding of a body, in pieces, so that who asks can stop. Holds native memory until it is closed. */
+/** Decodes one coding in chunks, so that the caller can stop early. Holds native memory until closed. */
 interface Decompressor extends AutoCloseable {
-    /** No piece is larger. */
+    /** The maximum chunk size. */
     int PIECE = 32 * 1024;
 
-    /** Takes more, when {@link #next} has nothing any more. */
+    /** Supplies more input once {@link #next} is exhausted. */
     void give(byte[] data);
 
-    /** The next piece of what was given; empty: more has to be given. */
+    /** The next output chunk; empty if more input is needed. */
     byte[] next() throws BadCoding;
 
-    /** Whether what was given so far is complete. */
+    /** Whether the input so far is a complete stream. */
     boolean isComplete();
 
     @Override

@@ -5,7 +5,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
-/** {@code deflate}: zlib's format (RFC 1950), or what many send instead, deflate without it (RFC 1951). */
+/** {@code deflate}: the zlib format (RFC 1950), or raw deflate (RFC 1951), which many clients send instead. */
 final class DeflateDecompressor implements Decompressor {
     private static final byte[] NOTHING = {};
 
@@ -16,7 +16,7 @@ final class DeflateDecompressor implements Decompressor {
     @Override
     public void give(byte[] more) {
         byte[] all = more;
-        if (data.length > 0) { // one byte that tells nothing yet
+        if (data.length > 0) { // one byte was not enough to detect the format
             all = Arrays.copyOf(data, data.length + more.length);
             System.arraycopy(more, 0, all, data.length, more.length);
         }

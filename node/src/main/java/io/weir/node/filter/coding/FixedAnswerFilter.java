@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** compress, where the gateway itself answers: the one body is compressed when the document is compiled, and never again. */
+/** The {@code compress} policy for fixed responses. The body is compressed once, at compile time. */
 public final class FixedAnswerFilter implements Filter {
     private final Action.Respond answer;
     private final byte[] plain;
@@ -30,7 +30,7 @@ public final class FixedAnswerFilter implements Filter {
         }
     }
 
-    /** Empty: the answer is none that the policy compresses. */
+    /** Empty if the policy does not compress this response. */
     public static Optional<Filter> of(CodingPolicy.Compress policy, Action.Respond answer) {
         byte[] plain = answer.body().getBytes(StandardCharsets.UTF_8);
         boolean fits = plain.length > 0

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
-/** One member of gzip (RFC 1952). Its deflaters are used again by the same loop, and ended with its thread. */
+/** Writes one gzip member (RFC 1952). Deflaters are pooled per event loop and released with its thread. */
 final class GzipCompressor implements Compressor {
     private static final int MAX_IDLE = 8;
     private static final int MAX_LEVEL = 9;
@@ -40,7 +40,7 @@ final class GzipCompressor implements Compressor {
         scratch = idle.scratch;
     }
 
-    /** What one loop has at hand. */
+    /** The per-loop pool. */
     private static final class Idle {
         private final byte[] scratch = new byte[PIECE];
         private final ArrayDeque<?>[] deflaters = new ArrayDeque<?>[MAX_LEVEL + 1];

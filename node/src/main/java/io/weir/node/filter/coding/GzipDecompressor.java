@@ -5,7 +5,7 @@ import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** Members of gzip (RFC 1952), one behind the other (§2.2); nothing else may follow. */
+/** Decodes concatenated gzip members (RFC 1952 §2.2). Trailing data is an error. */
 final class GzipDecompressor implements Decompressor {
     private static final byte[] NOTHING = {};
     private static final int HEAD_SUM = 2;
@@ -25,7 +25,7 @@ final class GzipDecompressor implements Decompressor {
     private long number;
     private boolean any;
 
-    /** What comes next, in this order. */
+    /** Parser states, in stream order. */
     private enum At {
         HEAD,
         EXTRA_LENGTH,
@@ -168,7 +168,7 @@ final class GzipDecompressor implements Decompressor {
         }
     }
 
-    /** Goes to the first part that is there, from {@code flag} on. */
+    /** Advances to the next optional part that is present, starting at {@code flag}. */
     private void begin(int flag) {
         if (flag == EXTRA && (flags & EXTRA) != 0) {
             go(At.EXTRA_LENGTH);

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a backend's answer out of its content coding, for translations that have to read it. What is malformed, or becomes
- * more than is allowed, cuts the answer: 502, where nothing of it has been told yet.
+ * Decompresses a backend response for translations that read it. Malformed or oversized content aborts the response,
+ * with a 502 if nothing has been sent yet.
  */
 public final class PlainAnswer implements AnswerTranslation {
 

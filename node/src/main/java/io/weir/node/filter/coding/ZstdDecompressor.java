@@ -6,12 +6,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.ByteBuffer;
 
-/** Frames of Zstandard (RFC 8878), one behind the other. */
+/** Decodes concatenated Zstandard frames (RFC 8878). */
 final class ZstdDecompressor implements Decompressor {
     private static final byte[] NOTHING = {};
     private static final int INPUT = 8 * 1024;
 
-    /** 8 MiB: what RFC 9659 lets others ask for. */
+    /** 8 MiB, the maximum window of RFC 9659. */
     private static final int WINDOW_BITS = 23;
 
     private final ZstdDecompressCtx context = new ZstdDecompressCtx();
@@ -58,7 +58,7 @@ final class ZstdDecompressor implements Decompressor {
         try {
             out.clear();
             betweenFrames = context.decompressDirectByteBufferStream(out, in);
-            more = !betweenFrames && !out.hasRemaining(); // what did not fit
+            more = !betweenFrames && !out.hasRemaining(); // output is still pending
             out.flip();
             byte[] piece = new byte[out.remaining()];
             out.get(piece);

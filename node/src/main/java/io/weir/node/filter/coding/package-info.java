@@ -1,6 +1,6 @@
 /**
- * Content codings: answers are compressed, requests and backends' answers decoded, in pieces and within bounds. Begin with
- * {@link io.weir.node.filter.coding.CompressFilter} and {@link io.weir.node.filter.coding.DecompressFilter}.
+ * Streaming, bounded compression of responses and decompression of requests and backend responses. Start with {@link
+ * io.weir.node.filter.coding.CompressFilter} and {@link io.weir.node.filter.coding.DecompressFilter}.
  */
 @NullMarked
 package io.weir.node.filter.coding;

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lets pass by the client's address: none that is denied, and where some are allowed no others. */
+/** Rejects client addresses on the deny list and, if there is an allow list, those not on it. */
 public final class AddressFilter implements Filter {
     private static final Problem DENIED = Problem.of(403, "address-denied", "Address not allowed");
 
@@ -36,7 +36,7 @@ public final class AddressFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    /** Networks as a document lists them: spelled out, or in a file with one a line ({@code #} begins a comment). */
+    /** Reads networks given inline or in a file, one per line ({@code #} starts a comment). */
     private static final class NetworkList {
         private static final int MAX_BYTES = 64 * 1024 * 1024;
 

@@ -16,11 +16,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CORS: answers preflights, and tells browsers in every other answer, whoever makes it, whether the page may read it.
- * Before all that may refuse a request, so that pages can read refusals, too, and since preflights have no credentials.
+ * Responds to CORS preflights and adds CORS headers to all other responses. Runs before filters that may reject, so
+ * that pages can read errors and because preflights carry no credentials.
  */
 public final class CorsFilter implements Filter {
-    /** What a backend says about it would be a second opinion; two such fields are none to a browser. */
+    /** Removes the backend's CORS headers, since browsers reject duplicates. */
     public static final FieldEdits NOT_THE_BACKENDS = new FieldEdits(
             Map.of(),
             Map.of(),
@@ -44,7 +44,7 @@ public final class CorsFilter implements Filter {
     private static final String VARY_PREFLIGHT =
             "Origin, Access-Control-Request-Method, Access-Control-Request-Headers";
     private static final byte[] NOTHING = {};
-    /** Longer ones are no origins: a name has at most 253 characters. */
+    /** Enough for any origin: a host name has at most 253 characters. */
     private static final int MAX_ORIGIN_LENGTH = 512;
 
     private static final ThreadLocal<byte[]> LINE =
@@ -137,7 +137,7 @@ public final class CorsFilter implements Filter {
                         "Access-Control-Max-Age", Long.toString(policy.maxAge().toSeconds()));
     }
 
-    /** By their names, since a {@code *} says nothing about {@code Authorization} (Fetch, CORS-non-wildcard request-header name). */
+    /** Echoed by name, because {@code *} does not cover {@code Authorization} (Fetch, CORS non-wildcard request-header name). */
     private static String announcedHeaders(RequestHead head) {
         return Objects.requireNonNullElse(head.joined(REQUEST_HEADERS, ", "), "");
     }

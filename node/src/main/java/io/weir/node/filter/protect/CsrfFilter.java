@@ -6,7 +6,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 
-/** Turns away what pages of other origins send through their visitors' browsers to change something. */
+/** Rejects unsafe cross-origin requests from browsers. */
 public final class CsrfFilter implements Filter {
     private static final Problem FOREIGN = Problem.of(403, "cross-origin", "Cross-origin request rejected");
     private static final Problem UNKNOWN =

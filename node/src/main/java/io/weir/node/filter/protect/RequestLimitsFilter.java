@@ -10,7 +10,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.MediaTypes;
 import java.util.List;
 
-/** Bounds what a request of the route may be: its target, its body's length and type. Before any of the body is read. */
+/** Limits a request's target length, body length and content type before the body is read. */
 public final class RequestLimitsFilter implements Filter {
     private static final Problem URI = Problem.of(414, "uri-too-long", "URI too long");
     private static final Problem BODY = Problem.of(413, "body-too-large", "The request body is too large");
@@ -71,7 +71,7 @@ public final class RequestLimitsFilter implements Filter {
         return good ? Outcome.CONTINUE : refuse(exchange, TYPE);
     }
 
-    /** Says what would be taken: RFC 9110 §15.5.16, for PATCH RFC 5789 §2.2, for POST as Linked Data Platform has it. */
+    /** Lists the accepted types (RFC 9110 §15.5.16; RFC 5789 §2.2 for PATCH; Linked Data Platform for POST). */
     private Outcome refuse(FilterContext exchange, Problem problem) {
         if (!accepted.isEmpty()) {
             exchange.response().addHeader("Accept", accepted);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What {@code security-headers} say in answers: edits that are compiled once, so that no request has to be looked at. */
+/** Compiles {@code security-headers} into static response edits, so that no filter is needed. */
 public final class SecurityFields {
     private static final String CSP = SecurityField.CONTENT_SECURITY_POLICY.header();
     private static final String FRAME_OPTIONS = "X-Frame-Options";
@@ -28,7 +28,7 @@ public final class SecurityFields {
         }
     }
 
-    /** {@code X-Frame-Options} cannot name origins, and yields to {@code frame-ancestors} where browsers know that. */
+    /** {@code X-Frame-Options} cannot name origins; {@code frame-ancestors} overrides it where supported. */
     private void frames(List<String> frames) {
         if (frames.equals(List.of("deny"))) {
             fields.put(FRAME_OPTIONS, "DENY");
@@ -48,12 +48,12 @@ public final class SecurityFields {
         }
     }
 
-    /** Edits of every answer. Browsers hold to each of several content security policies, so one is never lost. */
+    /** Edits for every response. Browsers enforce all content security policies, so adding one never weakens another. */
     public FieldEdits edits() {
         return override ? new FieldEdits(fields, beside, removed) : new FieldEdits(Map.of(), Map.of(), removed);
     }
 
-    /** What answers get that have no such field. */
+    /** Headers added only if the response lacks them. */
     public Map<String, String> missing() {
         if (override) {
             return Map.of();

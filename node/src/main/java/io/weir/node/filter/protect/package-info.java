@@ -1,6 +1,6 @@
 /**
- * The filters that protect: they turn requests away, or bound them, whoever they are from. Sees {@code state} and {@code
- * decide}. Open {@link io.weir.node.filter.protect.CorsFilter} first.
+ * Filters that reject or limit requests regardless of identity. Depends on {@code state} and {@code decide}. Start with
+ * {@link io.weir.node.filter.protect.CorsFilter}.
  */
 @NullMarked
 package io.weir.node.filter.protect;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Edits of a request's fields: removed, renamed, set, added. Immutable. */
+/** Request header edits: remove, rename, set, add. Immutable. */
 final class FieldRewrites {
     private static final Set<String> URLS = Set.of("location", "content-location", "refresh", "link");
 
@@ -31,12 +31,12 @@ final class FieldRewrites {
         filled = FilledEdits.of(edits, FieldRewrites::landing);
     }
 
-    /** How values are spelled in a field of that name. */
+    /** The encoding of values in this header. */
     static Landing landing(String name) {
         return URLS.contains(name.toLowerCase(Locale.ROOT)) ? Landing.URL : Landing.FIELD;
     }
 
-    /** Finds all values, before anything is changed. */
+    /** Resolves all values before anything is changed. */
     Prepared prepare(FilterContext exchange) throws UnfitValue {
         StringBuilder lines = new StringBuilder();
         List<FieldName> gone = new ArrayList<>(dropped.length + set.length + 2 * old.length);
@@ -60,7 +60,7 @@ final class FieldRewrites {
         lines.append(name).append(": ").append(value).append("\r\n");
     }
 
-    /** What becomes of the fields of one request. */
+    /** The resolved edits for one request. */
     record Prepared(List<FieldName> gone, byte[] lines) {
         void apply(FilterContext exchange) {
             gone.forEach(exchange.request()::removeHeader);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** What is set, then what is added, compiled into arrays. Immutable. */
+/** The set edits followed by the add edits, compiled into arrays. Immutable. */
 final class FilledEdits {
     private final String[] names;
     private final FilledTemplate[] values;
@@ -20,7 +20,7 @@ final class FilledEdits {
         values = new FilledTemplate[count];
     }
 
-    /** @param landing by the name */
+    /** @param landing gives the encoding for a name */
     static FilledEdits of(TemplateEdits edits, Function<String, Landing> landing) {
         FilledEdits filled = new FilledEdits(edits.set().size() + edits.add().size());
         int at = filled.put(0, edits.set(), landing);
@@ -49,7 +49,7 @@ final class FilledEdits {
         return values[index];
     }
 
-    /** What has a value, in order. */
+    /** Emits the edits that have a value, in order. */
     void fill(FilterContext exchange, BiConsumer<String, String> to) throws UnfitValue {
         for (int i = 0; i < names.length; i++) {
             String value = values[i].fill(exchange);

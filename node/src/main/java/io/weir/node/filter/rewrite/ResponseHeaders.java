@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The headers of a response while they are edited, in order: without those that are meant for the next hop alone. */
+/** An ordered, editable list of response headers, without hop-by-hop ones. */
 public final class ResponseHeaders {
     private static final Set<String> OF_THE_BYTES =
             Set.of("content-length", "content-digest", "content-md5", "digest", "repr-digest", "accept-ranges");
@@ -42,7 +42,7 @@ public final class ResponseHeaders {
         return new String(head.buffer(), start, end - start, StandardCharsets.ISO_8859_1);
     }
 
-    /** All values, with a comma between; null: there is none. */
+    /** The comma-joined values, or null. */
     public @Nullable String value(String name) {
         StringBuilder all = null;
         for (Line line : lines) {
@@ -58,16 +58,13 @@ public final class ResponseHeaders {
         lines.removeIf(line -> line.is(name));
     }
 
-    /** In place of all that have the name. */
+    /** Replaces all headers with this name. */
     public void set(String name, String value) {
         remove(name);
         add(name, value);
     }
 
-    /**
-     * What is said of a body's bytes no longer holds, because there is another body; its tag stands for what it is made of (RFC 9110
-     * §8.8.1).
-     */
+    /** Removes headers that describe the original bytes and weakens the entity tag (RFC 9110 §8.8.1). */
     public void anotherBody() {
         lines.removeIf(line -> OF_THE_BYTES.stream().anyMatch(line::is));
         String tag = value("etag");
@@ -76,7 +73,7 @@ public final class ResponseHeaders {
         }
     }
 
-    /** New names by old; all at once. What a new name had goes where there is the old one. */
+    /** Renames simultaneously, from old name to new. If the old header is present, it replaces the new one. */
     void rename(Map<String, String> renamed) {
         Map<String, String> present = new HashMap<>();
         renamed.forEach((from, to) -> {
@@ -99,7 +96,7 @@ public final class ResponseHeaders {
         lines.add(new Line(name, value));
     }
 
-    /** Each with CR LF. */
+    /** CRLF-terminated lines. */
     public byte[] bytes() {
         StringBuilder all = new StringBuilder();
         for (Line line : lines) {

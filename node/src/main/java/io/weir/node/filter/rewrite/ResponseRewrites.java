@@ -10,7 +10,7 @@ import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import java.util.Map;
 
-/** Rules for responses, compiled: all that hold for the backend's status are done, in order. Immutable. */
+/** Compiled response rules. All that match the backend's status are applied in order. Immutable. */
 final class ResponseRewrites {
     private final Rule[] rules;
 
@@ -22,7 +22,7 @@ final class ResponseRewrites {
         return rules.length == 0;
     }
 
-    /** With what the request has for them. */
+    /** Resolves the request variables. */
     Bound bind(FilterContext exchange) throws UnfitValue {
         FilledTemplate.Bound[][] values = new FilledTemplate.Bound[rules.length][];
         for (int i = 0; i < rules.length; i++) {
@@ -31,7 +31,7 @@ final class ResponseRewrites {
         return new Bound(rules, values);
     }
 
-    /** @param status 0: it stays */
+    /** @param status 0 leaves it unchanged */
     private record Rule(
             List<Statuses> when,
             int status,
@@ -57,7 +57,7 @@ final class ResponseRewrites {
             return bound;
         }
 
-        /** @param backends the status that the backend answered with */
+        /** @param backends the backend's status */
         boolean holds(int backends) {
             for (Statuses statuses : when) {
                 if (backends >= statuses.from() && backends <= statuses.to()) {
@@ -67,7 +67,7 @@ final class ResponseRewrites {
             return when.isEmpty();
         }
 
-        /** @param response as the backend sent it: what values are of */
+        /** @param response the unedited response, which variables refer to */
         void edit(ResponseHeaders headers, ParsedResponse response, FilledTemplate.Bound[] values) {
             removed.forEach(headers::remove);
             headers.rename(renamed);
@@ -81,7 +81,7 @@ final class ResponseRewrites {
         }
     }
 
-    /** One exchange's; each of its attempts begins anew. */
+    /** The rules bound to one exchange; reusable across attempts. */
     static final class Bound {
         private final Rule[] rules;
         private final FilledTemplate.Bound[][] values;

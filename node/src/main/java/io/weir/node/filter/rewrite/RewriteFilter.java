@@ -15,9 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Rewrite: method, path, query and fields of the request as the endpoint gets it, status and fields of its answer. All
- * values are found, and refused, before the endpoint is asked. A HEAD keeps its method; of a WebSocket the answer is left
- * alone.
+ * Rewrites the upstream request's method, path, query and headers, and the response's status and headers. Request
+ * values are resolved and validated before forwarding. HEAD keeps its method, and WebSocket responses are not changed.
  */
 public final class RewriteFilter implements Filter {
     private static final FieldName CONTENT_LENGTH = FieldName.of("content-length");

@@ -1,6 +1,6 @@
 /**
- * Heads by templates: compiled when a document is activated, filled for each exchange. Sees decisions, ports and the model.
- * Open {@link io.weir.node.filter.rewrite.RewriteFilter} first.
+ * Template-based rewriting of message heads, compiled on activation and expanded per exchange. Depends on decisions,
+ * ports and the model. Start with {@link io.weir.node.filter.rewrite.RewriteFilter}.
  */
 @NullMarked
 package io.weir.node.filter.rewrite;

@@ -14,27 +14,27 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * An answer that will be stored, and has begun to come.
+ * A cacheable response whose body is still arriving.
  *
- * @param entry as it will be stored, but without its body
- * @param vary by which fields of requests answers differ
- * @param variant what they were in the request that it answers
- * @param lasting the body for clients of this node
+ * @param entry the future cache entry, without its body
+ * @param vary the request headers it varies on
+ * @param variant their values in the originating request
+ * @param lasting the body for this node's clients
  */
 record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String variant, LastingBody lasting) {
-    /** @param head of the request that it answers */
+    /** @param head the originating request */
     static Arriving of(CacheStore store, Asked asked, RequestHead head, Stored entry, GrowingBody body) {
         List<FieldName> vary = entry.head().vary().stream().map(FieldName::of).toList();
         Rest.Wanted wanted = new Rest.Wanted(store, asked.whole(), entry, body.length());
         return new Arriving(entry, body, vary, Variants.values(vary, head), new LastingBody(wanted, body));
     }
 
-    /** Whether it answers this request as well. */
+    /** Whether it also satisfies this request. */
     boolean fits(Asked asked, RequestHead head) {
         return !body.isCut() && Reuse.of(asked.control(), entry.at(System.nanoTime())) == Reuse.FRESH && isFor(head);
     }
 
-    /** Whether it is the variant that answers this request, fresh or not. */
+    /** Whether it is the right variant for this request, fresh or not. */
     boolean isFor(RequestHead head) {
         return variant.equals(Variants.values(vary, head));
     }
@@ -43,17 +43,17 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
         return new LiveAnswer(entry.headBytes(), lasting);
     }
 
-    /** Which looks for the rest itself, if it has clients for it. */
+    /** Not resumable: the peer resumes the body itself if its clients need it. */
     LiveAnswer forPeer() {
         return new LiveAnswer(entry.headBytes(), body);
     }
 
     /**
-     * A growing body as clients of this node read it: when no more comes from where it came, all of them go on together with what a
-     * {@link Rest} finds. Thread-safe.
+     * A growing body read by this node's clients. If its source fails, all readers continue from the one that {@link
+     * Rest} finds. Thread-safe.
      */
     private static final class LastingBody implements LiveAnswer.Body {
-        /** What is cut off time and again is given up. */
+        /** Gives up after repeated interruptions. */
         private static final int MAX_SOURCES = 4;
 
         private final Rest.Wanted wanted;
@@ -128,7 +128,7 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
             return true;
         }
 
-        /** {@code found}: the same from its first byte on; empty: there is nothing. */
+        /** @param found the same body from its first byte; empty if there is none */
         private void goOn(Optional<GrowingBody> found) {
             List<Runnable> told;
             synchronized (this) {
@@ -149,8 +149,8 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
     }
 
     /**
-     * Looks for an answer that was cut off while clients read it, in all the usual ways: the store, what others fetch, other nodes, a
-     * backend. An exchange without a client, which waits like those that have one; only on its loop.
+     * Finds an interrupted response again: in the store, a pending fetch, a peer or a backend. Runs as an exchange
+     * without a client, waits like any other, and is confined to its loop.
      */
     private static final class Rest {
         private static final int MAX_LOOKS = 3;
@@ -160,14 +160,14 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
         private final Consumer<Optional<GrowingBody>> then;
 
         /**
-         * What has to come again.
+         * The response to fetch again.
          *
-         * @param asked what all can have
-         * @param entry whose head clients have
-         * @param length of the whole
+         * @param asked the request without client-specific parts
+         * @param entry has the head that clients received
+         * @param length the full body length
          */
         record Wanted(CacheStore store, Asked asked, Stored entry, long length) {
-            /** Without a strong validator nobody can tell whether what comes next is the same. */
+            /** Only a strong validator proves that the new body is the same. */
             boolean isProvable() {
                 return is(entry.head(), length);
             }
@@ -184,9 +184,9 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
         }
 
         /**
-         * Beside an exchange that reads it.
+         * Starts a background search from a reading exchange.
          *
-         * @param then is told where the same comes from its first byte on; empty: there is nothing
+         * @param then receives the same body from its first byte, or empty
          */
         static void search(Wanted wanted, FilterContext reader, Consumer<Optional<GrowingBody>> then) {
             reader.background().repeat(own -> new Rest(own, wanted, then).look(1));
@@ -206,7 +206,7 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
             Beside.begin(store, exchange, asked, null, "uri-miss");
             Flight flight = store.flight(store.flightKey(asked, exchange.head()));
             if (flight == null) {
-                return look(looks + 1); // it has landed this very moment
+                return look(looks + 1); // it has just completed
             }
             flight.await(exchange, false, () -> exchange.resume(goOn(flight, looks)));
             return Outcome.WAIT;

@@ -11,15 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A GET or HEAD as a cache sees it.
+ * The cache's view of a GET or HEAD.
  *
  * @param primary the key of its URL
- * @param discriminator what the policy's key adds to it; empty: nothing
- * @param target path and query, as far as that counts
- * @param conditional it holds for something that the client has: nothing else is to be stored by it
- * @param preconditions that only the backend can judge
- * @param authorized it shows a credential that answers could depend on
- * @param apart only a response that says it is for all will do: others have asked without a credential
+ * @param discriminator the policy's addition to the key; may be empty
+ * @param target the path and the significant query
+ * @param conditional validates the client's own copy, so its result must not be stored for others
+ * @param preconditions that only the backend can evaluate
+ * @param authorized has a credential that the response could depend on
+ * @param apart accepts only responses marked as shared, because others were requested without a credential
  */
 record Asked(
         String primary,
@@ -42,7 +42,7 @@ record Asked(
     private static final FieldName CACHE_CONTROL = FieldName.of("cache-control");
     private static final FieldName PRAGMA = FieldName.of("pragma");
     static final FieldName AUTHORIZATION = FieldName.of("authorization");
-    /** Behind a discriminator: see {@link #apart}. */
+    /** Appended to the discriminator; see {@link #apart}. */
     private static final String APART = "\n+";
 
     private static final CacheControl NO_CACHE = CacheControl.parse("no-cache");
@@ -71,13 +71,13 @@ record Asked(
         return authority(head.text(head.hostStart(), head.authorityEnd()), secure);
     }
 
-    /** A port that goes without saying is left out (RFC 9110 §4.2.3). */
+    /** Omits the default port (RFC 9110 §4.2.3). */
     static String authority(String named, boolean secure) {
         String implied = secure ? ":443" : ":80";
         return named.endsWith(implied) ? named.substring(0, named.length() - implied.length()) : named;
     }
 
-    /** What a client of another node has asked, as that node tells it. */
+    /** A client request relayed by a peer. */
     static Asked byPeer(RequestHead head, PeerAsk ask) {
         String authority = authority(head, ask.secure());
         String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
@@ -98,7 +98,7 @@ record Asked(
                 ask.discriminator().endsWith(APART));
     }
 
-    /** The same without what is about the client's own copy, or its own wishes: what all can have. */
+    /** A copy without the client's conditions, ranges and directives, whose response suits all clients. */
     Asked whole() {
         return new Asked(
                 primary,
@@ -114,7 +114,7 @@ record Asked(
                 apart);
     }
 
-    /** An answer that is still coming is of no use for it. */
+    /** Whether it needs a complete response rather than one still arriving. */
     boolean needsAll() {
         return conditional || ranged;
     }
@@ -127,7 +127,7 @@ record Asked(
         return (secure ? "s" : "p") + authority + target;
     }
 
-    /** Without credentials in the query, which are nobody else's: backends do not get them. */
+    /** Omits credentials in the query, which are private and do not reach backends. */
     private static String target(FilterContext exchange, KeyRule rule) {
         RequestHead head = exchange.head();
         String path = head.text(head.pathStart(), head.pathEnd());
@@ -138,7 +138,7 @@ record Asked(
         return query.isEmpty() ? path : path + "?" + query;
     }
 
-    /** §5.4: without {@code Cache-Control}, {@code Pragma} has a say. */
+    /** RFC 9111 §5.4: {@code Pragma} applies if there is no {@code Cache-Control}. */
     private static CacheControl control(RequestHead head) {
         String text = head.joined(CACHE_CONTROL, ",");
         if (text != null) {
@@ -156,22 +156,22 @@ record Asked(
         return !discriminator.isEmpty();
     }
 
-    /** Whether a response that lies under its key is for it. */
+    /** Whether a response stored under its key may serve it. */
     boolean takes(Stored found) {
         return found.route().equals(route) && (!apart || Storability.isForAll(found.control()));
     }
 
-    /** The discriminator as other nodes are told it. */
+    /** The discriminator as sent to peers. */
     String told() {
         return apart ? discriminator + APART : discriminator;
     }
 
-    /** Under which requests wait for one another. */
+    /** The key for request coalescing. */
     String flight() {
         return primary + '\n' + route + '\n' + told();
     }
 
-    /** Where the answer is found by those who purge, as far as that is known before it comes. */
+    /** The attributes that purges match, as far as they are known before the response. */
     Place place() {
         return new Place(authority, target, List.of());
     }

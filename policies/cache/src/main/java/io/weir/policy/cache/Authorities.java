@@ -6,19 +6,19 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The authorities under which responses of a host are stored. Listeners differ in port and scheme and serve the same resources, so what
- * changes one URL changes that of the others. Thread-safe.
+ * The authorities under which a host's responses are stored. Listeners on different ports and schemes serve the same
+ * resources, so invalidation must cover all of them. Thread-safe.
  */
 final class Authorities {
     private static final int MAX_HOSTS = 10_000;
 
-    /** Clients choose the port that they name. */
+    /** Bounded, because clients can send any port. */
     private static final int MAX_OF_HOST = 16;
 
     private final Cache<String, Set<String>> byHost =
             Caffeine.newBuilder().maximumSize(MAX_HOSTS).executor(Runnable::run).build();
 
-    /** Something is stored there. */
+    /** Records an authority that has entries. */
     void add(String authority) {
         String host = Place.withoutPort(authority);
         Set<String> known = byHost.getIfPresent(host);
@@ -33,7 +33,7 @@ final class Authorities {
         return all.size() > MAX_OF_HOST ? known : Set.copyOf(all);
     }
 
-    /** The host's, and {@code authority}. */
+    /** All known authorities of the host, including {@code authority}. */
     Set<String> of(String authority) {
         Set<String> known = byHost.getIfPresent(Place.withoutPort(authority));
         return known == null ? Set.of(authority) : joined(Set.of(authority), known);

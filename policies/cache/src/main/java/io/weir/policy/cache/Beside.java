@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that is made for the store, and for who waits for what it brings, beside a client's: other nodes are asked first, like
- * for any other. One exchange without a client; only on its loop.
+ * A background request that fills the store and serves waiting requests. Tries peers first, like any miss. Runs as an
+ * exchange without a client, confined to its loop.
  */
 final class Beside implements PeerFetch.Then {
-    /** What of the client's request is about what that client has, or wants to have of it. */
+    /** The client's conditional and range headers. */
     private static final List<FieldName> ITS_OWN =
             List.of(Asked.RANGE, Asked.IF_RANGE, Asked.IF_NONE_MATCH, Asked.IF_MODIFIED_SINCE);
 
@@ -35,10 +35,10 @@ final class Beside implements PeerFetch.Then {
     }
 
     /**
-     * The answer is on its way afterwards, unless the request cannot be repeated: by this, or by another that has begun before.
+     * Starts a fetch, unless one is already running or the request cannot be repeated.
      *
-     * @param stale is asked about; null: nothing is
-     * @param why in the words of {@code Cache-Status}
+     * @param stale the entry to revalidate, or null
+     * @param why the {@code Cache-Status} forward reason
      */
     static void begin(CacheStore store, FilterContext exchange, Asked asked, @Nullable Stored stale, String why) {
         Asked whole = asked.whole();
@@ -56,14 +56,14 @@ final class Beside implements PeerFetch.Then {
         return PeerFetch.begin(store, exchange, asked, flight, stale, this) ? Outcome.WAIT : ask();
     }
 
-    /** The backend. */
+    /** Forwards to the backend. */
     private Outcome ask() {
         store.figures.misses.increment();
         new Fetch(store, asked, flight, stale, why).begin(exchange);
         return Outcome.CONTINUE;
     }
 
-    /** Nobody is there for whom this exchange would have to be answered. */
+    /** Ends the exchange; there is no client to respond to. */
     static Outcome end(FilterContext exchange) {
         exchange.response().send(204, "", NOTHING);
         return Outcome.ANSWERED;

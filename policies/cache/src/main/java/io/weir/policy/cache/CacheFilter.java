@@ -10,19 +10,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers from what is stored on this node (RFC 9111), and stores what backends answer. Requests for the same that come while
- * one is under way wait for it. Thread-safe; no look-up takes a lock.
+ * Serves responses from this node's cache and stores backend responses (RFC 9111). Concurrent requests for the same
+ * resource are coalesced. Thread-safe; lookups take no lock.
  */
 public final class CacheFilter implements Filter {
 
     private static final Problem NOT_STORED = Problem.of(504, "not-cached", "No cached response");
 
-    /** So often a request waits for others, if each time there is nothing for it; then it goes itself. */
+    /** After this many fruitless waits, a request is forwarded on its own. */
     private static final int MAX_WAITS = 5;
 
     private static final long MAX_FOR_A_PART = 3_000_000_000L;
 
-    /** By what the answers differ, and the answer. */
+    /** One for the Vary index and one for the response. */
     static final int MAX_LOADS = 2;
 
     private final CacheStore store;
@@ -31,7 +31,7 @@ public final class CacheFilter implements Filter {
     private final RouteKey route;
     private final SameResource same;
 
-    /** @param identity fields by which backends are told who calls */
+    /** @param identity the identity headers sent to backends */
     public CacheFilter(
             CachePolicy policy, CacheStores stores, RouteKey route, SameResource same, FieldName... identity) {
         this.same = same;
@@ -60,7 +60,7 @@ public final class CacheFilter implements Filter {
         return look(exchange, asked, 0);
     }
 
-    /** What may be on disk comes to memory first: a look at by what the answers differ, and one at the answer. */
+    /** Loads the Vary index and then the response from disk, if they may be there. */
     private Outcome look(FilterContext exchange, Asked asked, int loads) {
         String key = loads == MAX_LOADS ? null : store.onDisk(asked, exchange.head());
         if (key == null) {
@@ -70,7 +70,7 @@ public final class CacheFilter implements Filter {
         return Outcome.WAIT;
     }
 
-    /** An answer is given also where memory has no room for it. */
+    /** Serves the response even if it does not fit in memory. */
     private Outcome loaded(FilterContext exchange, Asked asked, String key, int loads, Optional<Held> found) {
         boolean told = !asked.isDiscriminated() || !key.equals(asked.primary());
         return found.isPresent()
@@ -82,7 +82,7 @@ public final class CacheFilter implements Filter {
                 : look(exchange, asked, loads);
     }
 
-    /** @param why it has waited for others, in the words of {@code Cache-Status}; empty: it has not */
+    /** @param why the {@code Cache-Status} reason it waited for; empty if it has not waited */
     private Outcome decide(FilterContext exchange, Asked asked, int waits, String why) {
         Stored stored = store.find(asked, exchange.head());
         return stored == null ? missing(exchange, asked, waits) : decide(exchange, asked, stored, waits, why);
@@ -125,7 +125,7 @@ public final class CacheFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    /** One fetches, and the others wait for that one. */
+    /** Starts a fetch or joins a pending one. */
     private Outcome fetch(FilterContext exchange, Asked asked, @Nullable Stored stored, int waits, String why) {
         if (rule.isOverridden(exchange.head())) {
             return pass(exchange, "bypass", "override");
@@ -145,7 +145,7 @@ public final class CacheFilter implements Filter {
         Flight own = null;
         if (waitable) {
             own = store.flight(asked, exchange.head());
-            // Nobody waits for what a client's own condition brings from a backend: it may be a 304.
+            // Other requests do not wait for a client's conditional request, which may yield a 304.
             boolean feeds = !asked.conditional() || asksAbout || PeerFetch.isOfUse(store, asked);
             Flight other = feeds ? store.join(own) : store.flight(own.key());
             if (other != null && waits < MAX_WAITS && !asked.control().noCache()) {
@@ -169,14 +169,14 @@ public final class CacheFilter implements Filter {
                 : forward(exchange, asked, own, stored, why);
     }
 
-    /** What another loop has stored, and landed, between this one's look and its flight; null: nothing that would do. */
+    /** A usable entry that another loop stored between this lookup and the start of the fetch, or null. */
     private @Nullable Stored since(FilterContext exchange, Asked asked) {
         Stored stored = store.find(asked, exchange.head());
         boolean fresh = stored != null && Reuse.of(asked.control(), stored.at(System.nanoTime())) == Reuse.FRESH;
         return fresh ? stored : null;
     }
 
-    /** From the backend. */
+    /** Forwards to the backend. */
     private Outcome forward(
             FilterContext exchange, Asked asked, @Nullable Flight flight, @Nullable Stored stored, String why) {
         boolean asksAbout = stored != null && stored.head().hasValidator();
@@ -190,7 +190,7 @@ public final class CacheFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    /** For a part, the whole is fetched beside, if that can be stored; with that on its way, the request waits like others. */
+    /** For a range request, fetches the whole response in the background if it is cacheable, and waits for it. */
     private Outcome fill(FilterContext exchange, Asked asked, String why) {
         String key = store.flightKey(asked, exchange.head());
         Flight other = store.flight(key);
@@ -207,7 +207,7 @@ public final class CacheFilter implements Filter {
         return Outcome.WAIT;
     }
 
-    /** HEAD is not answered by a whole answer that nobody wants, but says something about what is stored. */
+    /** A HEAD does not trigger a full fetch, but its response updates the stored entry. */
     private Outcome head(FilterContext exchange, Asked asked, @Nullable Stored stored, String why) {
         if (stored == null) {
             return pass(exchange, why, "");
@@ -222,7 +222,7 @@ public final class CacheFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    /** How an exchange goes on after other nodes were asked. */
+    /** Continues an exchange after the peer lookup. */
     private final class Peers implements PeerFetch.Then {
         private final FilterContext exchange;
         private final Asked asked;
@@ -265,7 +265,7 @@ public final class CacheFilter implements Filter {
         flight.await(exchange, asked.needsAll(), () -> goOn(exchange, asked, flight, waits, why));
     }
 
-    /** The answer comes, has come, or will not come; or nothing has happened for a moment. */
+    /** Called when the fetch starts streaming, completes or fails, or after a short timeout. */
     private void goOn(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
         if (store.isUnderWay(flight, asked.needsAll())) {
             waitOn(exchange, asked, flight, waits, why);
@@ -277,13 +277,13 @@ public final class CacheFilter implements Filter {
             StoredAnswers.serve(exchange, arriving, why);
             exchange.resume(Outcome.ANSWERED);
         } else {
-            // Who has waited for as long as a backend may take does not wait for others again.
+            // A request that has waited for a full upstream timeout does not wait again.
             boolean patient = waited(exchange) < exchange.route().maxResponseNanos();
             exchange.resume(decide(exchange, asked, patient ? waits : MAX_WAITS, why));
         }
     }
 
-    /** Who wants a part can have that from the backend, and waits for the whole only for a while. */
+    /** A range request waits only briefly, since the backend can serve the range directly. */
     private void waitOn(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
         if (asked.ranged() && waited(exchange) < MAX_FOR_A_PART) {
             exchange.resume(Outcome.WAIT);

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers are stored and given again (RFC 9111).
+ * Caches responses (RFC 9111).
  *
- * @param memoryBytes what may be stored on each node
- * @param maxEntryBytes what one answer may have
- * @param query parameters that make a difference, the others are not forwarded; empty: the whole query does
- * @param headers fields of requests that make a difference
- * @param cookies likewise
- * @param consumer each consumer has answers of its own
- * @param authenticated requests with a credential have responses of their own, apart from anonymous ones
- * @param heuristic how long an answer is fresh at most that does not say so itself; {@link Duration#ZERO}: not at all
- * @param negative how long errors are fresh that do not say so themselves
- * @param stripTags {@code Cache-Tag} and {@code Surrogate-Key} do not reach clients
- * @param cluster what one node has stored the others have from it; false: each node is by itself
- * @param disk where what is stored is kept as well; empty: in memory alone
+ * @param memoryBytes capacity per node
+ * @param maxEntryBytes size limit per response
+ * @param query parameters in the cache key, others are not forwarded; empty uses the whole query
+ * @param headers request headers in the cache key
+ * @param cookies cookies in the cache key
+ * @param consumer caches separately per consumer
+ * @param authenticated caches authenticated requests separately from anonymous ones
+ * @param heuristic maximum heuristic freshness; {@link Duration#ZERO} disables it
+ * @param negative freshness of errors without an explicit lifetime
+ * @param stripTags hides {@code Cache-Tag} and {@code Surrogate-Key} from clients
+ * @param cluster whether nodes fetch entries from each other
+ * @param disk empty for memory only
  */
 public record CachePolicy(
         String name,
@@ -42,10 +42,10 @@ public record CachePolicy(
     public static final Duration HEURISTIC = Duration.ofMinutes(10);
 
     /**
-     * A disk for what is stored.
+     * The disk tier.
      *
-     * @param path a folder in the node's data directory, or an absolute one; each policy has one of its own in it
-     * @param sizeBytes of each node
+     * @param path a directory, absolute or relative to the data directory; each policy gets a subdirectory
+     * @param sizeBytes capacity per node
      */
     public record Disk(String path, long sizeBytes) {}
 
@@ -56,8 +56,8 @@ public record CachePolicy(
     }
 
     /**
-     * By which nodes and disks recognise the same policy. It was the record's text when {@code authenticated} did not exist yet, and
-     * has to stay that: what is on disk would be lost otherwise.
+     * Identifies the policy across nodes and on disk. Must stay equal to the record's string form from before {@code
+     * authenticated} was added, or existing disk caches are lost.
      */
     public String identity() {
         String text = toString();

@@ -20,7 +20,7 @@ final class CachePolicyReader {
     private static final String PATH = "a folder relative to weir.node.data-dir, without '..'";
     private static final long MIN_DISK = 1 << 20;
     private static final long MAX_DISK = 1L << 44;
-    /** An entry that has more than this part of the disk is not written to it. */
+    /** Entries larger than the disk size divided by this are not written to disk. */
     private static final long DISK_ENTRIES = 8;
 
     private static final long MIN_MEMORY = 64 << 10;

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
 
-/** What {@code Cache-Status} says (RFC 9211): {@code hit}, or why the request was forwarded and what came of it; never both. */
+/** Writes {@code Cache-Status} (RFC 9211): either {@code hit}, or the forward reason and its result. */
 final class CacheStatus {
     static final String NAME = "Cache-Status";
     private static final String CACHE = "weir";
@@ -13,22 +13,22 @@ final class CacheStatus {
         exchange.response().addHeader(NAME, CACHE + parameters);
     }
 
-    /** From the store. {@code ttl}: fresh for so many seconds, negative: stale. */
+    /** Served from the store. {@code ttl} is the remaining freshness in seconds, negative if stale. */
     static void hit(FilterContext exchange, long ttl) {
         say(exchange, "; hit; ttl=" + ttl);
     }
 
-    /** From what another request has brought. */
+    /** Served from another request's fetch. */
     static void collapsed(FilterContext exchange, String why, long ttl) {
         say(exchange, "; fwd=" + why + "; collapsed; ttl=" + ttl);
     }
 
-    /** The backend confirmed what is stored. */
+    /** The backend revalidated the entry. */
     static void confirmed(FilterContext exchange, String why, long ttl, String detail) {
         say(exchange, "; fwd=" + why + "; fwd-status=304; ttl=" + ttl + detail(detail));
     }
 
-    /** The backend failed, and what is stale is given. {@code status} 0: it has not answered. */
+    /** Served stale after a backend failure. {@code status} is 0 if there was no response. */
     static void rescued(FilterContext exchange, String why, int status, long ttl) {
         say(
                 exchange,
@@ -40,17 +40,17 @@ final class CacheStatus {
         say(exchange, "; fwd=" + why + "; fwd-status=" + status + "; stored");
     }
 
-    /** Another node's cache had it ({@code hit}), or was just being given it ({@code live}). */
+    /** A peer had the response stored ({@code hit}) or was receiving it ({@code live}). */
     static void peer(FilterContext exchange, String why, int status, String word) {
         say(exchange, "; fwd=" + why + "; fwd-status=" + status + "; stored; detail=peer-" + word);
     }
 
-    /** {@code detail} empty: there is nothing to say. */
+    /** An empty {@code detail} is omitted. */
     static void forwarded(FilterContext exchange, String why, int status, String detail) {
         say(exchange, "; fwd=" + why + "; fwd-status=" + status + detail(detail));
     }
 
-    /** The answer is not looked at. */
+    /** The response bypasses the cache. */
     static void passed(FilterContext exchange, String why, String detail) {
         say(exchange, "; fwd=" + why + detail(detail));
     }

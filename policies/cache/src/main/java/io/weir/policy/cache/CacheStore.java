@@ -27,23 +27,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one policy has stored on this node. An answer lies under the key of its URL, or, where answers of a URL differ, under a
- * key that {@link Variants} makes: dropping what lies under the URL drops them all. Thread-safe; a look-up takes no lock.
+ * One policy's cache on this node. A response is stored under its URL's key or, if it varies, under a key from {@link
+ * Variants}. Dropping the URL's entry drops all variants. Thread-safe; lookups take no lock.
  */
 final class CacheStore {
     private static final int MAX_PASSING = 10_000;
     private static final Duration PASSING = Duration.ofSeconds(30);
 
-    /** Within this time all nodes have heard of a change, or never will. */
+    /** An invalidation reaches all nodes within this time, or is lost. */
     private static final Duration SPREADING = Duration.ofSeconds(5);
 
-    /** Never the same again, as what is on disk may have those of an earlier life. */
+    /** Starts at random, because the disk may hold generations from earlier runs. */
     private static final AtomicLong GENERATIONS = new AtomicLong(new SecureRandom().nextLong() >>> 2);
 
     private final CachePolicy policy;
     private final KeyRule rule;
     private final MemoryTier entries;
-    /** By hashes of keys, which clients can make as long as their heads may be; two with one hash are treated alike for a moment. */
+    /** Keyed by hash, because clients control the key length. Colliding keys are briefly treated alike. */
     private final Cache<Long, Boolean> passing = Caffeine.newBuilder()
             .maximumSize(MAX_PASSING)
             .expireAfterWrite(PASSING)
@@ -77,11 +77,11 @@ final class CacheStore {
     }
 
     /**
-     * Has what is stored on disk as well from now on. Whatever was purged before is told to the disk first: what is there may be older.
+     * Enables the disk tier. Earlier purges are applied first, since the disk content may predate them.
      *
-     * @param before when it is done nobody else of this node has the folder
-     * @param alone whether there is no other node that could purge
-     * @param all more has been purged than is known here
+     * @param before completes when the previous user has released the directory
+     * @param alone whether no other node could purge
+     * @param all whether some purges are no longer known here
      */
     void openDisk(Path folder, CompletableFuture<Void> before, BooleanSupplier alone, boolean all) {
         CachePolicy.Disk terms = policy.disk().orElse(null);
@@ -89,7 +89,7 @@ final class CacheStore {
             return;
         }
         DiskTier opened = new DiskTier(policy, terms, folder, new DiskTier.Trust(current, alone), this::isPurged);
-        disk = opened; // what is purged from now on is told to it, and what was is in the log
+        disk = opened; // later purges reach it directly; earlier ones are in the log
         List<Purge> noted = purges.known();
         if (all || noted.size() < purges.last()) {
             opened.note(new Purge(Purge.Kind.ALL, ""));
@@ -98,13 +98,13 @@ final class CacheStore {
         opened.start(before);
     }
 
-    /** Another has the policy's name from now on. When that is done nothing here touches the disk. */
+    /** Releases the disk for a successor with the same policy name. Completes after the last access. */
     CompletableFuture<Void> leaveDisk() {
         DiskTier known = disk;
         return known == null ? CompletableFuture.completedFuture(null) : known.close();
     }
 
-    /** Under which key there is something on disk that may answer the request and is not in memory; null: there is nothing. */
+    /** The key of a disk entry that may serve the request and is not in memory, or null. */
     @Nullable
     String onDisk(Asked asked, RequestHead head) {
         DiskTier known = disk;
@@ -120,7 +120,7 @@ final class CacheStore {
         return held == null && known.mayHave(key) ? key : null;
     }
 
-    /** Brings what is under the key to memory, and tells {@code then} on {@code loop}; empty: there is nothing. */
+    /** Loads an entry into memory and passes it to {@code then} on {@code loop}; empty if not found. */
     void load(String key, Executor loop, Consumer<Optional<Held>> then) {
         DiskTier known = disk;
         if (known == null) {
@@ -131,7 +131,7 @@ final class CacheStore {
         known.load(key, held -> promote(key, held, before), loop, then);
     }
 
-    /** Unless something was invalidated meanwhile: it might have been this. */
+    /** Skipped after any concurrent invalidation, which might have covered this entry. */
     private boolean promote(String key, Held held, long before) {
         if (held instanceof Stored stored) {
             authorities.add(stored.place().authority());
@@ -158,12 +158,12 @@ final class CacheStore {
         return rule;
     }
 
-    /** Whether what is stored may be given: no purge can be missing. */
+    /** Whether entries may be served, because no purge can have been missed. */
     boolean isCurrent() {
         return current.getAsBoolean();
     }
 
-    /** The answer that is stored for the request, fresh or not. */
+    /** The stored response for the request, fresh or not. */
     @Nullable
     Stored find(Asked asked, RequestHead head) {
         String key = asked.primary();
@@ -172,7 +172,7 @@ final class CacheStore {
             key = variants.key(key, asked.discriminator(), head);
             held = entries.find(key);
         } else if (asked.isDiscriminated()) {
-            return null; // it was stored when nothing told responses apart
+            return null; // stored without a discriminator
         }
         if (!(held instanceof Stored found) || !asked.takes(found)) {
             return null;
@@ -195,17 +195,17 @@ final class CacheStore {
         return purges.hits(entry, entry.checked());
     }
 
-    /** The number of the latest purge; what is asked for from now on is newer. */
+    /** The sequence number of the latest purge; later requests are newer than it. */
     long lastPurge() {
         return purges.last();
     }
 
-    /** How often unsafe methods have dropped something. */
+    /** The number of invalidations by unsafe methods. */
     long invalidations() {
         return invalidations.get();
     }
 
-    /** How long an answer is fresh, in seconds. */
+    /** The freshness lifetime in seconds. */
     long lifetime(StoredHead of) {
         Freshness.Defaults defaults = new Freshness.Defaults(
                 policy.heuristic().toSeconds(), policy.negative().toSeconds());
@@ -216,38 +216,38 @@ final class CacheStore {
         return peering;
     }
 
-    /** What this policy says, in short: the same on all nodes that have the same. */
+    /** A fingerprint of the policy, equal on all nodes with the same settings. */
     String print() {
         return print;
     }
 
-    /** A question about what is asked, for another node. */
+    /** Builds the peer request for a cache request. */
     PeerAsk ask(PeerAsk.Kind kind, String from, long flight, Asked asked) {
         String known = !asked.told().isEmpty() ? print + CacheStores.BY_DISCRIMINATOR : print;
         return new PeerAsk(kind, from, flight, asked.isSecure(), policy.name(), known, asked.route(), asked.told());
     }
 
-    /** Purges of this answer that it has outlived, for another node; see {@link #lacks}. */
+    /** The matching purges that predate this entry, to send to a peer; see {@link #lacks}. */
     String outlived(Stored entry) {
         return purges.outlived(entry.place(), entry.checked());
     }
 
-    /** Whether this node knows of a purge that what comes from another node, and lies there, has not been held against. */
+    /** Whether this node has a matching purge that a peer's entry was not checked against. */
     boolean lacks(Place place, Set<String> outlived) {
         return purges.lacks(place, outlived);
     }
 
-    /** An unsafe method on this node, or another, has just changed it: what other nodes have may be older. */
+    /** Whether an unsafe method on any node recently changed the URL, so that peer copies may be stale. */
     boolean wasInvalidated(String primary) {
         return changed.getIfPresent(Slot.hash(primary)) != null;
     }
 
-    /** False: it was purged, or is outdated, while it was on its way. */
+    /** Returns false if the response was purged or invalidated during the fetch. */
     boolean put(Asked asked, RequestHead head, Stored entry) {
         return put(asked, head, entry, false);
     }
 
-    /** The same of what the owner of the key keeps: here it is in memory alone. */
+    /** Stores a memory-only copy of an entry that another node owns. */
     boolean putCopy(Asked asked, RequestHead head, Stored entry) {
         return put(asked, head, entry, true);
     }
@@ -270,7 +270,7 @@ final class CacheStore {
             return false;
         }
         if (copy) {
-            dropOnDisk(key); // the owner of the key has it there
+            dropOnDisk(key); // the key's owner has it on disk
         } else {
             writeOnDisk(key, stored);
         }
@@ -279,19 +279,22 @@ final class CacheStore {
         passing.invalidate(Slot.hash(asked.flight()));
         Flight waiting = flights.get(flightKey(asked, head));
         if (waiting != null) {
-            waiting.wake(); // those who have given up an earlier one
+            waiting.wake(); // requests that gave up on an earlier fetch
         }
         figures.stored.increment();
         return true;
     }
 
-    /** §4.1: the answer to who says nothing about what others differ by often lacks {@code Vary}. It is no better than theirs. */
+    /**
+     * RFC 9111 §4.1: the response to a request without the varying headers often lacks {@code Vary}. It must not
+     * replace the other variants.
+     */
     private boolean isWithoutPreference(Asked asked, RequestHead head) {
         return entries.find(asked.primary()) instanceof Variants variants
                 && variants.names().stream().allMatch(name -> head.indexOf(name, 0) < 0);
     }
 
-    /** §4.1: answers of one URL may name different fields; then all of them count. */
+    /** RFC 9111 §4.1: responses for one URL may vary on different headers; the union applies. */
     private Variants variants(String primary, List<String> vary) {
         List<FieldName> named = vary.stream().map(FieldName::of).toList();
         return entries.differ(primary, before -> {
@@ -302,7 +305,7 @@ final class CacheStore {
             Set<FieldName> all = new LinkedHashSet<>(known);
             all.addAll(named);
             if (all.size() > StoredHead.MAX_VARY) {
-                all.retainAll(named); // it says something else each time
+                all.retainAll(named); // Vary keeps changing
             }
             Variants made = new Variants(GENERATIONS.incrementAndGet(), List.copyOf(all));
             DiskTier there = disk;
@@ -313,7 +316,7 @@ final class CacheStore {
         });
     }
 
-    /** Drops this very answer. */
+    /** Drops exactly this entry. */
     void drop(Stored entry) {
         figures.invalidated.increment();
         entries.remove(entry);
@@ -327,7 +330,7 @@ final class CacheStore {
         }
     }
 
-    /** A variant that is one too many. */
+    /** Evicts a variant beyond the limit. */
     private void giveWay(long hash) {
         entries.remove(hash);
         DiskTier known = disk;
@@ -343,7 +346,7 @@ final class CacheStore {
         }
     }
 
-    /** Drops all answers of a URL, and what is on its way (§4.4). */
+    /** Drops all responses and pending fetches of a URL (RFC 9111 §4.4). */
     void invalidate(String primary) {
         invalidations.incrementAndGet();
         changed.put(Slot.hash(primary), true);
@@ -360,36 +363,36 @@ final class CacheStore {
         }
     }
 
-    /** One for what is asked, which begins when it {@link #join}s the others. */
+    /** Creates a pending fetch, which starts with {@link #join}. */
     Flight flight(Asked asked, RequestHead head) {
         return new Flight(flightKey(asked, head), asked.place(), peering.clock());
     }
 
-    /** Null: the caller's own flight has begun. */
+    /** Returns the existing fetch, or null if {@code own} was registered. */
     @Nullable
     Flight join(Flight own) {
         return flights.putIfAbsent(own.key(), own);
     }
 
-    /** One that is under way, or null. */
+    /** The pending fetch for a key, or null. */
     @Nullable
     Flight flight(String key) {
         return flights.get(key);
     }
 
-    /** Whether there are, or were, answers of this URL that differ by fields of requests. */
+    /** Whether this URL has or had responses that vary on request headers. */
     boolean isVaried(Asked asked) {
         return entries.find(asked.primary()) instanceof Variants variants
                 && !variants.names().isEmpty();
     }
 
-    /** Whether those who wait for it are to wait on; see {@link Flight#isUnderWay}. */
+    /** Whether waiters should keep waiting; see {@link Flight#isUnderWay}. */
     @SuppressWarnings("ReferenceEquality") // whether another has taken its place
     boolean isUnderWay(Flight flight, boolean forAll) {
         return flights.get(flight.key()) == flight && flight.isUnderWay(forAll);
     }
 
-    /** What has begun to come of it, and may be given to who asks now; null: nothing, and nobody joins it any more. */
+    /** The streaming response, if new requests may use it. Otherwise null, and the fetch takes no more waiters. */
     @Nullable
     Arriving begun(Flight flight, boolean forAll) {
         Arriving arriving = flight.arriving();
@@ -400,7 +403,7 @@ final class CacheStore {
         return arriving;
     }
 
-    /** Nobody joins it any more. */
+    /** Stops further requests from joining. */
     void retire(Flight flight) {
         flights.remove(flight.key(), flight);
         flights.remove(flight.variantKey(), flight);
@@ -411,7 +414,7 @@ final class CacheStore {
         flight.land();
     }
 
-    /** Under which requests wait for one another: those that differ in what answers are known to differ by do not. */
+    /** The coalescing key, which includes the values of known Vary headers. */
     String flightKey(Asked asked, RequestHead head) {
         return entries.find(asked.primary()) instanceof Variants variants
                 ? variants.key(asked.primary(), asked.told(), head) + '\n' + asked.route()
@@ -419,9 +422,9 @@ final class CacheStore {
     }
 
     /**
-     * The answers of this URL are known to differ by these fields from now on.
+     * Records the Vary headers of a URL.
      *
-     * @param flight brings the one to {@code head}: who asks for that variant finds it as those did who asked before
+     * @param flight the fetch for {@code head}, which stays joinable under its variant's key
      */
     void differs(Asked asked, List<String> vary, Flight flight, RequestHead head) {
         if (vary.isEmpty()) {
@@ -434,7 +437,7 @@ final class CacheStore {
         }
     }
 
-    /** Answers under this key were not fit to be stored: nobody waits for one for a while. */
+    /** Whether the key was recently uncacheable, which disables coalescing for a while (hit-for-pass). */
     boolean isPassing(String key) {
         return passing.getIfPresent(Slot.hash(key)) != null;
     }
@@ -443,12 +446,12 @@ final class CacheStore {
         passing.put(Slot.hash(key), true);
     }
 
-    /** How many are under way. */
+    /** The number of pending fetches. */
     int flights() {
         return flights.size();
     }
 
-    /** Room for what is on its way; false: there is none. */
+    /** Reserves memory for an arriving body; false if there is not enough. */
     boolean reserve(long bytes) {
         if (inFlight.addAndGet(bytes) <= policy.memoryBytes() && HeapRoom.ARRIVING_ANSWERS.take(bytes)) {
             return true;
@@ -462,14 +465,14 @@ final class CacheStore {
         inFlight.addAndGet(-bytes);
     }
 
-    /** Notes a purge before anything is stored: what other nodes still have, or what is on disk, may be older. */
+    /** Records a purge before anything is stored, since peer and disk entries may predate it. */
     Purge note(String id, Purge asked) {
         Purge purge = asked.kind() == Purge.Kind.URL ? new Purge(asked.kind(), rule.url(asked.value())) : asked;
         purges.add(id, purge);
         return purge;
     }
 
-    /** When it returns, nothing that is meant is given any more, nor will be after a restart. */
+    /** On return, no matching entry is served again, even after a restart. */
     void purge(String id, Purge asked) {
         Purge purge = note(id, asked);
         purgeMemory(purge);
@@ -481,7 +484,7 @@ final class CacheStore {
 
     private void purgeMemory(Purge purge) {
         long last = purges.last();
-        flights.values().removeIf(flight -> flight.place().isMeant(purge)); // who asks from now on wants a newer answer
+        flights.values().removeIf(flight -> flight.place().isMeant(purge)); // later requests need a newer response
         if (purge.kind() == Purge.Kind.ALL) {
             figures.purged.add(entries.clear());
             return;
@@ -495,7 +498,7 @@ final class CacheStore {
         }));
     }
 
-    /** What is stored for a URL; looks at each entry. */
+    /** The entries for a URL. Scans the whole cache. */
     List<Caches.Found> find(String url, int most) {
         Purge address = new Purge(Purge.Kind.URL, rule.url(url));
         List<Caches.Found> found = new ArrayList<>();

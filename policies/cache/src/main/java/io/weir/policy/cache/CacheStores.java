@@ -24,15 +24,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caches of a node. They outlive revisions of the document; a policy that says something else than before begins with an
- * empty one, and the old one stays as long as a snapshot uses it. Thread-safe.
+ * A node's caches, which outlive configuration revisions. A changed policy starts with an empty cache; the old one
+ * remains while a snapshot uses it. Thread-safe.
  */
 public final class CacheStores implements Caches {
     private static final int CLOSE_SECONDS = 3;
 
     /**
-     * Behind a policy's print, where only a response under the very discriminator will do. Nodes of release 0.1.0 gave another one,
-     * too; they do not know such a print, and give nothing.
+     * Appended to a policy fingerprint when the discriminator must match exactly. Release 0.1.0 could return another
+     * response; it does not recognize this fingerprint and returns nothing.
      */
     static final String BY_DISCRIMINATOR = "-d";
 
@@ -49,7 +49,7 @@ public final class CacheStores implements Caches {
     private volatile BooleanSupplier current = () -> true;
     private volatile BooleanSupplier alone = () -> true;
 
-    /** What was purged, whatever caches there were: a cache that begins may find on disk, or at other nodes, what was meant. */
+    /** A recent purge, kept because a new cache may find matching entries on disk or at peers. */
     private record Purged(String id, Purge purge) {}
 
     /** Without a disk. */
@@ -57,19 +57,19 @@ public final class CacheStores implements Caches {
         this(System::nanoTime);
     }
 
-    /** @param clock by which it is told who waits, and which nodes say nothing */
+    /** @param clock times waiting requests and unresponsive peers */
     CacheStores(LongSupplier clock) {
         folder = null;
         peering = new Peering(clock);
     }
 
-    /** @param dataDir what the paths of policies are seen from */
+    /** @param dataDir the base of relative disk paths */
     public CacheStores(Path dataDir) {
         folder = dataDir;
         peering = new Peering(System::nanoTime);
     }
 
-    /** The cache of this policy; one that is not live yet has nothing to do with what the live one of that name has. */
+    /** The cache for this policy. A staged cache is independent of the live one with the same name. */
     synchronized CacheStore of(CachePolicy policy) {
         CacheStore live = byName.get(policy.name());
         CacheStore next = staged.get(policy.name());
@@ -90,7 +90,7 @@ public final class CacheStores implements Caches {
         return made;
     }
 
-    /** These policies are live: what others of their names had on disk is given up. */
+    /** Activates these policies and discards the disk content of the ones they replace. */
     @Override
     public synchronized void live(List<? extends Policy> policies) {
         for (Policy policy : policies) {
@@ -162,7 +162,7 @@ public final class CacheStores implements Caches {
         changes = listener;
     }
 
-    /** The same on this node, and on the others by and by. */
+    /** Invalidates the URL here, and asynchronously on other nodes. */
     void invalidate(String url) {
         changed(url);
         changes.accept(url);
@@ -182,14 +182,14 @@ public final class CacheStores implements Caches {
         return peering;
     }
 
-    /** The cache of a policy that says what {@code print} stands for; null: there is none. */
+    /** The cache with this policy name and fingerprint, or null. */
     synchronized @Nullable CacheStore named(String policy, String asked) {
         String print = asked.endsWith(BY_DISCRIMINATOR)
                 ? asked.substring(0, asked.length() - BY_DISCRIMINATOR.length())
                 : asked;
         CacheStore known = byName.get(policy);
         if (known == null || !known.print().equals(print)) {
-            known = staged.get(policy); // the other node was a little earlier
+            known = staged.get(policy); // the peer activated the revision first
         }
         return known == null || !known.print().equals(print) ? null : known;
     }
@@ -218,7 +218,7 @@ public final class CacheStores implements Caches {
         alone = newAlone;
     }
 
-    /** Loops ask for caches while one is looked through: nobody holds the lock for that. */
+    /** A copy, so that scans do not hold the lock that event loops need. */
     private synchronized List<CacheStore> named() {
         return new ArrayList<>(byName.values());
     }

@@ -12,7 +12,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Where responses may be stored: other routes may take the requests that change the same resources. */
+/** The paths of routes with a cache, used to find other routes that modify the same resources. */
 final class CachedPaths {
     private final Set<String> policies = new HashSet<>();
     private final NavigableSet<String> prefixes = new TreeSet<>();
@@ -44,7 +44,7 @@ final class CachedPaths {
         return isCached(api.policies()) || api.versions().stream().anyMatch(one -> isCached(one.policies()));
     }
 
-    /** What stands before the first parameter or wildcard. */
+    /** The prefix before the first parameter or wildcard. */
     private static String prefix(Match match) {
         String path = match.path();
         int end = path.endsWith("/**") ? path.length() - 2 : path.length();
@@ -59,7 +59,7 @@ final class CachedPaths {
                         && rules.policies().stream().noneMatch(CachePolicy.class::isInstance);
     }
 
-    /** Whether a GET of what the route changes may be one of a route with a cache. Paths that only may be the same count as such. */
+    /** Whether the route may modify a resource that a caching route serves. Possible overlaps count. */
     boolean areChangedBy(Route route) {
         Match match = route.match();
         boolean partial = !match.methods().isEmpty() && !match.methods().contains("GET")

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the records of a cache's log mean. An answer that lies before a purge in the log is held against that; one that lies
- * behind it was held against it before it was written. One thread writes; any number read.
+ * Interprets the records of a cache's disk log. A response that precedes a purge in the log is checked against it;
+ * later ones were checked before they were written. One writer thread, any number of readers.
  */
 final class DiskContent {
     private static final Logger LOG = LoggerFactory.getLogger(DiskContent.class);
@@ -40,10 +40,10 @@ final class DiskContent {
     private final Alive.Mark mark;
     private long firstOfThisLife;
 
-    /** A purge of an earlier life of the node. */
+    /** A purge from an earlier run of the node. */
     private record Marker(long place, Purge purge) {}
 
-    /** @param spoilt what was there is not as it was written */
+    /** @param spoilt whether the record is corrupt */
     record Answer(@Nullable Held held, boolean spoilt) {
         private static final Answer NOTHING = new Answer(null, false);
         private static final Answer SPOILT = new Answer(null, true);
@@ -54,7 +54,7 @@ final class DiskContent {
         this.mark = mark;
     }
 
-    /** With what is there, if that can be believed by now; {@link #settle} has the last word. */
+    /** Loads existing content if it may still be valid; {@link #settle} makes the final decision. */
     static DiskContent open(DiskLog log, Alive alive, long nowMillis) throws IOException {
         DiskContent content = new DiskContent(log, alive.read());
         if (!content.mark.isRecent(nowMillis) || !content.isReadable()) {
@@ -68,8 +68,8 @@ final class DiskContent {
     }
 
     /**
-     * The node knows what the members know. Drops what an earlier life has left if they may have forgotten a purge, or if there were
-     * others that may know of one and are not there any more.
+     * Called once purges are synchronized. Drops content from earlier runs if the cluster may have forgotten a purge,
+     * or if former members that may have recorded one are gone.
      */
     void settle(Alive alive, long nowMillis, boolean alone) throws IOException {
         if (mark.isRecent(nowMillis) && (mark.alone() || !alone)) {
@@ -177,7 +177,7 @@ final class DiskContent {
         }
     }
 
-    /** It is not found any more in this life: by its hash alone nothing can be said to the next. */
+    /** Removes the entry for this run only: a hash is not enough to persist the removal. */
     void forget(long hash) {
         index.remove(hash);
     }
@@ -250,7 +250,7 @@ final class DiskContent {
                 earlier ? 0 : checked & 0xFFFFFFFFL);
     }
 
-    /** Also where it can no longer be told. */
+    /** Also true if it can no longer be determined. */
     private boolean isPurged(Place where, long place) {
         int later = 0;
         for (Marker marker : before) {

@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one cache has on disk: all that it stores is written there as well, and what is no longer in memory is read from there.
- * One thread writes ({@link DiskWriter}), two read; a loop only asks the index whether there is anything. Thread-safe.
+ * A cache's disk tier. Stored entries are also written here and read back after eviction from memory. One thread writes
+ * ({@link DiskWriter}) and two read; event loops only query the index. Thread-safe.
  */
 final class DiskTier {
     private static final long PATIENCE_SECONDS = 10;
@@ -41,7 +41,7 @@ final class DiskTier {
     private final Predicate<Stored> purged;
     private final DiskWriter writer;
     private final ThreadPoolExecutor readers;
-    /** Keys of which something has still to be written: what is on disk is out of date. */
+    /** Keys with pending writes, whose disk content is out of date. */
     private final ConcurrentHashMap<Long, Integer> pending = new ConcurrentHashMap<>();
 
     private final AtomicLong pendingBytes = new AtomicLong();
@@ -49,18 +49,18 @@ final class DiskTier {
     private final LongAdder spoilt = new LongAdder();
 
     /**
-     * What the cluster says.
+     * The cluster state that decides whether disk content is valid.
      *
-     * @param current whether no purge can be missing of those that the members know
-     * @param alone whether this node is the only member
+     * @param current whether this node has all of the members' purges
+     * @param alone whether it is the only member
      */
     record Trust(BooleanSupplier current, BooleanSupplier alone) {}
 
     /**
-     * Takes what is to be written from now on, but touches nothing before {@link #start}.
+     * Queues writes, but does no I/O before {@link #start}.
      *
-     * @param folder this policy's own
-     * @param purged whether an answer has been purged by now
+     * @param folder this policy's directory
+     * @param purged tests whether a response has been purged
      */
     DiskTier(CachePolicy policy, CachePolicy.Disk disk, Path folder, Trust trust, Predicate<Stored> purged) {
         this.name = policy.name();
@@ -73,12 +73,12 @@ final class DiskTier {
         readers.allowCoreThreadTimeOut(true);
     }
 
-    /** @param before when it is done nobody else of this node has the folder */
+    /** @param before completes when the previous user has released the directory */
     void start(CompletableFuture<Void> before) {
         before.thenRunAsync(writer, task -> thread(task, "write").start());
     }
 
-    /** What is stored for another policy is not found by this one. */
+    /** Includes the policy fingerprint, so that another policy's content is ignored. */
     static Alive alive(Path folder, CachePolicy policy) {
         return new Alive(folder, Long.toHexString(fingerprint(policy)));
     }
@@ -97,7 +97,7 @@ final class DiskTier {
         return thread;
     }
 
-    /** What has still to be written is written, and nothing after that. */
+    /** Flushes pending writes and accepts no more. */
     CompletableFuture<Void> close() {
         return writer.close();
     }
@@ -106,7 +106,7 @@ final class DiskTier {
         return writer.isOff();
     }
 
-    /** Whether there may be something under the key. On a loop. */
+    /** Whether the key may be on disk. Safe on an event loop. */
     boolean mayHave(String key) {
         DiskContent known = writer.ready();
         long hash = Slot.hash(key);
@@ -114,9 +114,9 @@ final class DiskTier {
     }
 
     /**
-     * Tells {@code then} on {@code loop} what is under the key; empty: nothing, or reading takes too long.
+     * Passes the entry to {@code then} on {@code loop}; empty if absent or the read times out.
      *
-     * @param promote is given it first, elsewhere; false: it does not hold any more
+     * @param promote receives it first, off the loop; returns false if it is no longer valid
      */
     void load(String key, Predicate<Held> promote, Executor loop, Consumer<Optional<Held>> then) {
         CompletableFuture<Optional<Held>> loaded = new CompletableFuture<>();
@@ -129,7 +129,7 @@ final class DiskTier {
         }
     }
 
-    /** What is under the key. Reads the disk. */
+    /** Reads an entry; blocks on the disk. */
     @Nullable
     Held read(String key) {
         DiskContent known = writer.ready();
@@ -161,7 +161,7 @@ final class DiskTier {
         pending.computeIfPresent(hash, (any, count) -> count == 1 ? null : count - 1);
     }
 
-    /** Writes what has just been stored; what there is of it is out of date from now on. */
+    /** Queues a write. Any older disk copy is out of date immediately. */
     void write(String key, Entry entry) {
         long bytes = entry.weight();
         boolean fits = bytes <= mostBytes / PART_OF_ALL
@@ -193,17 +193,17 @@ final class DiskTier {
         });
     }
 
-    /** Writes by what the answers of a URL differ. */
+    /** Queues a write of a URL's Vary index. */
     void write(String key, Variants variants) {
         change(Slot.hash(key), to -> to.write(key, variants));
     }
 
-    /** What is under the key does not hold any more. */
+    /** Invalidates the entry. */
     void drop(String key) {
         change(Slot.hash(key), to -> to.drop(key));
     }
 
-    /** What is under the key with this hash has had to make room. */
+    /** Evicts the entry with this key hash. */
     void forget(long hash) {
         change(hash, to -> to.forget(hash));
     }
@@ -230,12 +230,12 @@ final class DiskTier {
         });
     }
 
-    /** It was purged before this was opened. */
+    /** Records a purge from before the tier was opened. */
     void note(Purge purge) {
         writer.submit(to -> to.purge(purge));
     }
 
-    /** When it returns, the purge is on the disk, or nothing that is there will be believed. */
+    /** On return, either the purge is on disk or the disk content will never be used. */
     void purge(Purge purge) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         writer.submit(new DiskWriter.Work() {
@@ -262,7 +262,7 @@ final class DiskTier {
         }
     }
 
-    /** Waits until all that was said before has been written: for tests. */
+    /** Waits for all queued writes. For tests. */
     void settle() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         writer.submit(new DiskWriter.Work() {

@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the one thread does that writes to a cache's folder: it takes over what is there, then makes the changes in the order in
- * which they were submitted. Where the disk fails it is switched off, and what is there is not believed by the next start either.
- * The rest is thread-safe.
+ * The writer thread of a cache directory. Recovers existing content, then applies changes in submission order. A disk
+ * failure disables the tier and invalidates its content for the next start too. All other methods are thread-safe.
  */
 final class DiskWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWriter.class);
@@ -32,11 +31,11 @@ final class DiskWriter implements Runnable {
     private volatile boolean ours;
     private volatile boolean off;
 
-    /** Something for the writer. */
+    /** A queued operation. */
     interface Work {
         void run(DiskContent to) throws IOException;
 
-        /** Whether it is done or never will be. */
+        /** Called after it has run or was discarded. */
         default void over() {}
     }
 
@@ -66,15 +65,15 @@ final class DiskWriter implements Runnable {
     }
 
     /**
-     * What is there is believed only once the node knows all purges that the members know, and only if they then know all that
-     * there were. Until then it is written to, but not read. All that was to be written meanwhile comes first.
+     * Existing content becomes readable only when the node has the members' purges and that history is complete. Until
+     * then the log is write-only. Writes queued meanwhile are applied first.
      */
     private void prepare(DiskContent to) throws IOException {
         while (!off && !trust.current().getAsBoolean()) {
             work(to, SETTLING_MILLIS);
         }
         if (off) {
-            return; // it ends before it was of use to anybody
+            return; // closed before it became readable
         }
         to.settle(alive, System.currentTimeMillis(), trust.alone().getAsBoolean());
         for (int backlog = work.size(); backlog > 0 && !off; backlog--) {
@@ -134,14 +133,14 @@ final class DiskWriter implements Runnable {
         }
     }
 
-    /** How much there is still to be done. */
+    /** The number of queued operations. */
     int waiting() {
         return work.size();
     }
 
-    /** What has still to be written is written, and nothing after that. */
+    /** Flushes pending writes and accepts no more. */
     CompletableFuture<Void> close() {
-        submit(to -> off = true); // behind all that has still to be written
+        submit(to -> off = true); // after all pending writes
         return ended;
     }
 
@@ -156,14 +155,14 @@ final class DiskWriter implements Runnable {
         } catch (IOException e) {
             LOG.error("cache {}: delete {} before the node restarts, it may contain purged responses", name, folder, e);
         }
-        work.add(to -> {}); // it may be waiting for something to do
+        work.add(to -> {}); // wakes the thread
     }
 
     boolean isOff() {
         return off;
     }
 
-    /** What can be read; null: nothing yet, or nothing any more. */
+    /** The readable content; null before recovery and after shutdown. */
     @Nullable
     DiskContent ready() {
         return ready;

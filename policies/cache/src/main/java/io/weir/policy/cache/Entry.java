@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer in the memory tier: 40 bytes of the heap, and a {@link EntryBytes} in a block outside of it. There may be millions, so
- * there is nothing here that is not needed. The store holds it until it is removed, readers while they read.
+ * A response in the memory tier: 40 bytes on the heap and an off-heap {@link EntryBytes} record. Kept minimal, because
+ * there may be millions. Reference-counted by the store and by readers.
  */
 class Entry extends Slot implements StoredBody {
     private static final AtomicIntegerFieldUpdater<Entry> HOLDERS =
@@ -21,13 +21,13 @@ class Entry extends Slot implements StoredBody {
     private final Memory memory;
     private final long address;
 
-    @SuppressWarnings("UnusedVariable") // by HOLDERS
+    @SuppressWarnings("UnusedVariable") // accessed through HOLDERS
     private volatile int holders = 1;
 
-    /** The lower half of the number up to which it has been held against the log of purges. */
+    /** The low 32 bits of the last purge number it was checked against. */
     volatile int checked;
 
-    /** @param address of its record, which it gives back */
+    /** @param address of its record, which the entry frees */
     Entry(long hash, Memory memory, long address, long checked) {
         super(hash);
         this.memory = memory;
@@ -35,11 +35,11 @@ class Entry extends Slot implements StoredBody {
         this.checked = (int) checked;
     }
 
-    /** One whose body lies elsewhere. */
+    /** An entry whose body is stored separately. */
     static final class Large extends Entry {
         private final Pieces pieces;
 
-        /** @param pieces held for it */
+        /** @param pieces already retained for this entry */
         Large(long hash, Memory memory, long address, long checked, Pieces pieces) {
             super(hash, memory, address, checked);
             this.pieces = pieces;
@@ -69,7 +69,7 @@ class Entry extends Slot implements StoredBody {
         return Slabs.at(address);
     }
 
-    /** What it says; only while it is held. */
+    /** Decodes the record. The entry must be retained. */
     Stored decoded() {
         return EntryBytes.read(this, memory.routes());
     }
@@ -78,7 +78,7 @@ class Entry extends Slot implements StoredBody {
         return this;
     }
 
-    /** Only while it is held. */
+    /** The entry must be retained. */
     @Override
     int weight() {
         return OVERHEAD + memory.slabs().taken(address);
@@ -115,10 +115,10 @@ class Entry extends Slot implements StoredBody {
 
     void cleared() {}
 
-    /** Where entries of one cache lie. */
+    /** The storage of one cache's entries. */
     record Memory(Slabs slabs, Routes routes) {}
 
-    /** Null: there is no room, or it has what a record cannot have. */
+    /** Null if memory is full or the response cannot be encoded. */
     static @Nullable Entry of(Memory memory, String key, Stored stored) {
         EntryBytes record = EntryBytes.of(key, stored, memory.routes());
         if (record == null) {
@@ -147,7 +147,7 @@ class Entry extends Slot implements StoredBody {
         return new Entry(hash(key), memory, address, stored.checked());
     }
 
-    /** A body that lies there already is shared: a 304 has renewed its head. */
+    /** Shares a body that is already in the slabs, as after a 304. */
     private static @Nullable Pieces pieces(Slabs slabs, StoredBody body) {
         if (body instanceof Pieces known && known.isOf(slabs)) {
             return known.retain() ? known : null;

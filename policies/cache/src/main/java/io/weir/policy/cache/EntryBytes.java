@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer as bytes: 30 of numbers, then key, tags and head, then its body where that is not elsewhere. What an answer means is
- * read from its head again when it is found.
+ * The binary layout of an entry: 30 bytes of numbers, then key, tags, head and, unless stored separately, the body.
+ * Caching metadata is parsed from the head again on lookup.
  */
 final class EntryBytes {
     private static final int MAX_TEXT = 0xFFFF;
-    /** When it was made, by {@link System#nanoTime}: its arrival less the age that it had. */
+    /** The creation time in {@link System#nanoTime}: arrival minus initial age. */
     private static final int BORN = 0;
 
     private static final int HEAD = 8;
@@ -37,7 +37,7 @@ final class EntryBytes {
         this.tags = tags;
     }
 
-    /** Null: there is no room in it for a name so long, or what is read again would not mean the same. */
+    /** Null if a string is too long or the entry would not survive a round trip. */
     static @Nullable EntryBytes of(String key, Stored stored, Routes routes) {
         byte[] keyBytes = key.getBytes(StandardCharsets.ISO_8859_1);
         byte[] tags = String.join(" ", stored.place().tags()).getBytes(StandardCharsets.ISO_8859_1);
@@ -46,7 +46,7 @@ final class EntryBytes {
         return fits && isReadable(stored) ? new EntryBytes(stored, route, keyBytes, tags) : null;
     }
 
-    /** Directives can take out the very fields that say how an answer is to be treated. */
+    /** Directives can remove the very headers that control caching. */
     private static boolean isReadable(Stored stored) {
         StoredHead head = stored.head();
         if (head.control().noCacheFields().isEmpty()
@@ -67,7 +67,7 @@ final class EntryBytes {
         return FIXED + key.length + tags.length + stored.headBytes().length;
     }
 
-    /** @param bodyLength of the body behind it; 0: it is elsewhere */
+    /** @param bodyLength of the inline body; 0 if it is stored separately */
     void write(ByteBuffer to, int at, int bodyLength) {
         byte[] head = stored.headBytes();
         to.putLong(at + BORN, stored.arrivedNanos() - Math.min(Integer.MAX_VALUE, stored.initialAge()) * NANOS);
@@ -132,7 +132,7 @@ final class EntryBytes {
         return true;
     }
 
-    /** 0 where the body is elsewhere. */
+    /** 0 if the body is stored separately. */
     static int bodyLength(ByteBuffer from, int at) {
         return from.getInt(at + BODY);
     }

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A backend is asked: stores the answer while it passes, or finds that what is stored still holds (RFC 9111 §3, §4.3). */
+/** An upstream fetch. Stores the response as it streams, or revalidates an entry (RFC 9111 §3, §4.3). */
 final class Fetch implements AnswerWatch {
     private final CacheStore store;
     private final Asked asked;
@@ -31,9 +31,9 @@ final class Fetch implements AnswerWatch {
     private boolean landed;
 
     /**
-     * @param flight others wait for; null: nobody does
-     * @param stale what is stored, and will be asked about; null: there is nothing. It is held until this is over
-     * @param forwarded why, in the words of {@code Cache-Status} (RFC 9211 §2.2)
+     * @param flight for waiting requests; null if not coalesced
+     * @param stale the entry to revalidate, or null; retained until the fetch ends
+     * @param forwarded the {@code Cache-Status} forward reason (RFC 9211 §2.2)
      */
     Fetch(CacheStore store, Asked asked, @Nullable Flight flight, @Nullable Stored stale, String forwarded) {
         this.store = store;
@@ -46,13 +46,13 @@ final class Fetch implements AnswerWatch {
         this.filling = new Filling(store);
     }
 
-    /** What is stored, held; null: nothing. */
+    /** The retained stale entry, or null. */
     @Nullable
     Stored stale() {
         return stale;
     }
 
-    /** With the request as it is about to be forwarded. */
+    /** Called just before the request is forwarded. */
     void begin(FilterContext request) {
         if (flight != null) {
             flight.fetching(request.route().maxResponseNanos());
@@ -63,10 +63,10 @@ final class Fetch implements AnswerWatch {
         prepare(request);
     }
 
-    /** Makes the request ask whether what is stored still holds (§4.3.1). */
+    /** Makes the request conditional on the stored entry (§4.3.1). */
     void prepare(FilterContext request) {
         Stored known = stale;
-        if (isAboutAPart(request.head())) { // only the whole can be stored, or asked about
+        if (isAboutAPart(request.head())) { // only whole responses are stored or revalidated
             request.request().removeClientHeader(Asked.RANGE);
             request.request().removeClientHeader(Asked.IF_RANGE);
         }
@@ -78,12 +78,12 @@ final class Fetch implements AnswerWatch {
         request.request().addLines(conditions(known).getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** Also in a unit that is not known here: a backend that refuses it would refuse it for all. */
+    /** Includes unknown range units: the backend's rejection would otherwise reach all waiters. */
     private static boolean isAboutAPart(RequestHead head) {
         return head.indexOf(Asked.RANGE, 0) >= 0 || head.indexOf(Asked.IF_RANGE, 0) >= 0;
     }
 
-    /** Lines that ask whether it still holds; empty: it cannot be asked about. */
+    /** The conditional header lines; empty if there is no validator. */
     static String conditions(@Nullable Stored known) {
         if (known == null) {
             return "";
@@ -122,12 +122,12 @@ final class Fetch implements AnswerWatch {
         return false;
     }
 
-    /** Others have it while it comes, where there is room for all of it. */
+    /** Streams the response to waiters if memory is reserved for all of it. */
     private void open(StoredHead arrived, FilterContext context) {
         Flight own = flight;
         long length = length(arrived);
         if (own != null) {
-            own.fetching(context.route().maxResponseNanos()); // for who needs all of it
+            own.fetching(context.route().maxResponseNanos()); // for waiters that need the complete body
         }
         if (own != null && length >= 0) {
             store.differs(asked, arrived.vary(), own, context.head());
@@ -136,11 +136,11 @@ final class Fetch implements AnswerWatch {
         }
     }
 
-    /** A 304 to the client's own question, and a failure, say nothing of what is stored. */
+    /** A 304 to the client's own condition or a server error does not invalidate the entry. */
     private void unfit(@Nullable Stored known, int status, Verdict verdict) {
         boolean telling = status < 500 && status != 304;
         if (known != null && telling) {
-            store.drop(known); // what the backend says now is something else
+            store.drop(known); // superseded by the new response
         }
         if (verdict != Verdict.REQUEST_NO_STORE && telling) {
             store.pass(asked.flight());
@@ -165,7 +165,7 @@ final class Fetch implements AnswerWatch {
         return Storability.of(asked.control(), answer, store.lifetime(arrived));
     }
 
-    /** What is stored still holds. It is as good as new, unless the confirmation is about another (§4.3.4). */
+    /** Handles a 304. Freshens the entry unless the 304 identifies another representation (§4.3.4). */
     private void confirmed(Stored known, StoredHead confirmation, FilterContext context) {
         boolean other =
                 !Conditions.isConfirmed(confirmation.validators(), known.head().validators());
@@ -181,7 +181,7 @@ final class Fetch implements AnswerWatch {
         land();
     }
 
-    /** What is stored with what was said of it now (§3.2). */
+    /** Updates the entry with the new headers (§3.2). */
     Stored renew(Stored known, StoredHead news, FilterContext context) {
         StoredHead merged = known.head().merged(news);
         Stored renewed = entry(merged, known.body().length(), known.body(), news.field("age"));
@@ -211,7 +211,7 @@ final class Fetch implements AnswerWatch {
         return rescues(0, context);
     }
 
-    /** RFC 5861 §4: better what is stale than an error. */
+    /** Serves a stale response instead of an error (RFC 5861 §4). */
     boolean rescues(int status, FilterContext context) {
         Stored known = stale;
         CacheControl request = asked.control();
@@ -259,7 +259,7 @@ final class Fetch implements AnswerWatch {
         }
     }
 
-    /** Whoever waits goes on. */
+    /** Releases all waiters. */
     private void land() {
         Flight own = flight;
         if (own == null || landed) {
@@ -267,7 +267,7 @@ final class Fetch implements AnswerWatch {
             return;
         }
         landed = true;
-        store.retire(own); // who had a part of it finds it gone when it is told that no more comes
+        store.retire(own); // first, so that interrupted readers do not rejoin it
         filling.end();
         store.land(own);
     }

@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.Caches;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a cache has done on this node. */
+/** A cache's counters on this node. */
 final class Figures {
     final LongAdder hits = new LongAdder();
     final LongAdder stale = new LongAdder();
@@ -12,15 +12,15 @@ final class Figures {
     final LongAdder coalesced = new LongAdder();
     final LongAdder passed = new LongAdder();
     final LongAdder stored = new LongAdder();
-    /** Gave way while they were fresh. */
+    /** Evicted while fresh. */
     final LongAdder evicted = new LongAdder();
-    /** Gave way when they were stale. */
+    /** Evicted while stale. */
     final LongAdder expired = new LongAdder();
 
     final LongAdder replaced = new LongAdder();
-    /** Dropped because of a request with an unsafe method, or of what the backend said. */
+    /** Dropped because of an unsafe request or a backend response. */
     final LongAdder invalidated = new LongAdder();
-    /** Not stored as there was no room. */
+    /** Not stored for lack of memory. */
     final LongAdder crowded = new LongAdder();
 
     final LongAdder purged = new LongAdder();

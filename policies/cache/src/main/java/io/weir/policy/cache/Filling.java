@@ -2,9 +2,9 @@ package io.weir.policy.cache;
 
 import java.nio.ByteBuffer;
 
-/** The body of an answer that is being stored, as far as it has come. Only on its exchange's loop. */
+/** Accumulates the body of a response being stored. Confined to the exchange's loop. */
 final class Filling {
-    /** Larger ones lie outside of the heap, from where they are sent without being copied. */
+    /** Larger bodies are kept off-heap, so that they can be sent without copying. */
     private static final int DIRECT = 16 * 1024;
 
     private final CacheStore store;
@@ -16,7 +16,11 @@ final class Filling {
         this.store = store;
     }
 
-    /** False: it is too large, or there is too much on its way at once. {@code told}: its length, or -1. */
+    /**
+     * Returns false if the body or the in-flight total is too large.
+     *
+     * @param told the declared length, or -1
+     */
     boolean begin(long told) {
         active = told <= store.policy().maxEntryBytes() && reserve(Math.max(0, told));
         body = new GrowingBody(told);
@@ -33,12 +37,12 @@ final class Filling {
         return active;
     }
 
-    /** For those who read it while it comes: there is room for all of it where its length is known. */
+    /** The body for concurrent readers. If its length is known, memory for all of it is reserved. */
     GrowingBody growing() {
         return body;
     }
 
-    /** False: it has become too large, or there is too much on its way at once; what was there is let go. */
+    /** Returns false and discards the body if it or the in-flight total grows too large. */
     boolean add(byte[] data) {
         if (!active) {
             return true;
@@ -52,7 +56,7 @@ final class Filling {
         return true;
     }
 
-    /** All of it, in one piece. */
+    /** The complete body in one buffer. */
     ByteBuffer body() {
         int length = (int) body.received();
         ByteBuffer whole = length > DIRECT ? ByteBuffer.allocateDirect(length) : ByteBuffer.allocate(length);
@@ -61,7 +65,7 @@ final class Filling {
         return whole;
     }
 
-    /** Those who read it at their own pace still have all of it: until they have left there is no room for anything else. */
+    /** The memory stays reserved until the last reader has finished. */
     void end() {
         long taken = reserved;
         reserved = 0;

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** An answer that is on its way to the store, for which other requests wait. Thread-safe. */
+/** A fetch in progress that other requests wait for. Thread-safe. */
 final class Flight {
-    /** So often those who wait look whether it is still worth it. */
+    /** How often waiters recheck the fetch. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     private static final AtomicLong NUMBERS = new AtomicLong(System.nanoTime());
@@ -32,14 +32,14 @@ final class Flight {
     private volatile boolean fetched;
     private volatile boolean fetchedHere;
 
-    /** @param place what is known of it before it comes */
+    /** @param place the purge attributes known before the response */
     Flight(String key, Place place, LongSupplier clock) {
         this.clock = clock;
         this.key = key;
         this.place = place;
     }
 
-    /** One request, told once on its own loop. */
+    /** A waiting request, notified once on its own loop. */
     private static final class Waiter implements Runnable {
         private final Executor loop;
         private final boolean forAll;
@@ -62,12 +62,12 @@ final class Flight {
         }
     }
 
-    /** Under which requests wait for it. */
+    /** The coalescing key. */
     String key() {
         return key;
     }
 
-    /** The key of the variant that it brings, where answers were not known to differ when it began; empty: none. */
+    /** The variant's key, if Vary was unknown when the fetch began; otherwise empty. */
     String variantKey() {
         return variantKey;
     }
@@ -76,7 +76,7 @@ final class Flight {
         variantKey = newKey;
     }
 
-    /** Its own, by which other nodes know it. */
+    /** Identifies the fetch to peers. */
     long number() {
         return number;
     }
@@ -85,14 +85,14 @@ final class Flight {
         return place;
     }
 
-    /** This node asks a backend for it, or is being given it: others wait for so long. */
+    /** Marks this node as fetching or receiving the response; waiters wait at most this long. */
     void fetching(long mostNanos) {
         fetchedHere = true;
         fetchedUntil = clock.getAsLong() + mostNanos;
         fetched = true;
     }
 
-    /** Another node has just said that it is being fetched, which is believed for a while. */
+    /** Records a peer's report that the fetch is in progress, which is valid for a limited time. */
     void told() {
         if (!fetchedHere) {
             fetchedUntil = clock.getAsLong() + Peering.PATIENCE.toNanos();
@@ -101,8 +101,8 @@ final class Flight {
     }
 
     /**
-     * Whether somebody is known to fetch it. Only then other nodes are told so: if what nodes merely hope for counted, some that
-     * wait for each other in a ring would keep each other waiting.
+     * Whether some node is confirmed to be fetching. Only then is progress reported to peers; otherwise a cycle of
+     * waiting nodes could keep itself alive.
      */
     boolean isFetched() {
         return fetched && clock.getAsLong() - fetchedUntil < 0;
@@ -115,10 +115,10 @@ final class Flight {
     }
 
     /**
-     * {@code then} runs on the loop of {@code exchange} when the answer has begun to come, when the flight is over, and else after a moment, to
-     * look whether it {@link #isUnderWay}; never within this call.
+     * Runs {@code then} on the exchange's loop when the response starts, the fetch ends, or it is time to recheck
+     * {@link #isUnderWay}. Never runs it within this call.
      *
-     * @param forAll it is of no use before it is complete
+     * @param forAll waits for the complete body
      */
     void await(FilterContext exchange, boolean forAll, Runnable then) {
         Waiter waiter = new Waiter(exchange.loop(), forAll, then);
@@ -139,7 +139,7 @@ final class Flight {
         waiter.run();
     }
 
-    /** What it brings must not be stored, nor begun to be given: something has changed since it began. */
+    /** The resource changed after the fetch began, so the response must not be stored or served to new readers. */
     void outdate() {
         outdated = true;
     }
@@ -148,12 +148,12 @@ final class Flight {
         return outdated;
     }
 
-    /** Which other node is asked for it; empty: none. */
+    /** Records the peer being queried; empty for none. */
     void asks(String member) {
         asking = member;
     }
 
-    /** Whether it waits for that very node: who waits for each other waits in vain. */
+    /** Whether it waits for this member. Detects deadlock between two nodes. */
     boolean waitsFor(String member) {
         return !member.isEmpty() && asking.equals(member);
     }
@@ -162,13 +162,13 @@ final class Flight {
         return over;
     }
 
-    /** The answer as far as it has come; null: nothing has, or not in a way that others could use before it is complete. */
+    /** The arriving response; null if it has not started or cannot be shared until complete. */
     @Nullable
     Arriving arriving() {
         return arriving;
     }
 
-    /** The answer begins to come, and others may have it while it comes. */
+    /** Makes the arriving response available to waiters. */
     void open(Arriving begun) {
         List<Waiter> told = new ArrayList<>();
         synchronized (this) {
@@ -185,7 +185,7 @@ final class Flight {
         wake();
     }
 
-    /** Those who wait look again. */
+    /** Wakes all waiters. */
     void wake() {
         List<Waiter> told;
         synchronized (this) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * A body as far as it has come: written by one, read by any number at their own pace. Who is slow holds up nobody, and keeps
- * what an entry of the store would keep. Thread-safe.
+ * A partly received body with one writer and any number of independent readers. A slow reader blocks no other and
+ * retains no more than a cache entry would. Thread-safe.
  */
 final class GrowingBody implements LiveAnswer.Body {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -26,15 +26,15 @@ final class GrowingBody implements LiveAnswer.Body {
     private int reading;
     private Runnable whenUnread = () -> {};
 
-    /** One that has all there is. */
+    /** A reader waiting for more data. */
     private record Reader(Executor loop, Runnable then) {}
 
-    /** @param length of all of it; -1: it is not known yet */
+    /** @param length the total length; -1 if unknown */
     GrowingBody(long length) {
         this.length = length;
     }
 
-    /** One that is complete; empty: what it was to be taken from is gone. */
+    /** A complete copy; empty if the source has been freed. */
     static Optional<GrowingBody> copy(StoredBody stored) {
         if (!stored.retain()) {
             return Optional.empty();
@@ -54,7 +54,7 @@ final class GrowingBody implements LiveAnswer.Body {
         return length;
     }
 
-    /** The array belongs to the body from now on. */
+    /** Takes ownership of the array. */
     void add(byte[] data) {
         synchronized (this) {
             if (count == parts.length) {
@@ -68,7 +68,7 @@ final class GrowingBody implements LiveAnswer.Body {
         wake();
     }
 
-    /** All of it in one piece, which takes the place of the parts. */
+    /** Replaces the parts with the complete body. */
     void complete(ByteBuffer whole) {
         synchronized (this) {
             parts = new ByteBuffer[] {whole};
@@ -79,7 +79,7 @@ final class GrowingBody implements LiveAnswer.Body {
         wake();
     }
 
-    /** No more comes. */
+    /** Signals that no more data follows. */
     void end() {
         synchronized (this) {
             cut = received != length;
@@ -91,7 +91,7 @@ final class GrowingBody implements LiveAnswer.Body {
         return received;
     }
 
-    /** Puts all that has come into {@code to}. */
+    /** Copies all received bytes into {@code to}. */
     synchronized void copyTo(ByteBuffer to) {
         for (int part = 0; part < count; part++) {
             to.put(parts[part].duplicate());
@@ -140,7 +140,7 @@ final class GrowingBody implements LiveAnswer.Body {
         told.run();
     }
 
-    /** Runs {@code then} once, on any thread: now, or when the last of those who read it has left. */
+    /** Runs {@code then} once, on any thread, as soon as there are no readers. */
     void whenUnread(Runnable then) {
         synchronized (this) {
             if (reading > 0) {

@@ -6,14 +6,14 @@ import io.weir.policy.cache.decide.Reuse;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
-/** A backend answers HEAD: what is stored of the same is renewed by it, or dropped where it is something else now (RFC 9111 §4.3.5). */
+/** Uses a HEAD response to freshen the stored entry, or to drop it if it has changed (RFC 9111 §4.3.5). */
 final class HeadFetch implements AnswerWatch {
     private final CacheStore store;
     private final @Nullable Stored known;
     private final String forwarded;
     private final Fetch fetch;
 
-    /** @param known what is stored and not good enough for the request; null: there is nothing */
+    /** @param known the entry that could not satisfy the request, or null */
     HeadFetch(CacheStore store, Asked asked, @Nullable Stored known, String forwarded) {
         this.store = store;
         this.forwarded = forwarded;
@@ -48,7 +48,7 @@ final class HeadFetch implements AnswerWatch {
         return false;
     }
 
-    /** Whether the validators that came, and the length, are those of what is stored. */
+    /** Whether the validators and length match the stored entry. */
     private static boolean isSame(Stored stale, StoredHead arrived) {
         StoredHead head = stale.head();
         String changed = arrived.field("last-modified");

@@ -1,4 +1,4 @@
 package io.weir.policy.cache;
 
-/** What is in store under a key: an answer, or by what the answers there differ. */
+/** The value under a cache key: a response or a Vary index. */
 sealed interface Held permits Stored, Variants {}

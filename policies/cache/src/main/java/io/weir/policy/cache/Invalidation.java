@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** After an unsafe method has done well, what is stored of its URL, and of what it names, is dropped (RFC 9111 §4.4). */
+/** After a successful unsafe request, invalidates its URL and those named in the response (RFC 9111 §4.4). */
 final class Invalidation implements AnswerWatch {
     private final CacheStores stores;
     private final SameResource same;
@@ -29,14 +29,14 @@ final class Invalidation implements AnswerWatch {
         target = head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query);
     }
 
-    /** What the request may change, if its method is one that does. */
+    /** Observes the response if the method is unsafe. */
     static void watch(CacheStores stores, SameResource same, FilterContext exchange) {
         if (isUnsafe(exchange.head().method())) {
             exchange.response().watch(new Invalidation(stores, same, exchange));
         }
     }
 
-    /** RFC 9110 §9.2.1: what is not known to be safe is not. */
+    /** Unknown methods are unsafe (RFC 9110 §9.2.1). */
     private static boolean isUnsafe(Method method) {
         return switch (method) {
             case GET, HEAD, OPTIONS, TRACE, CONNECT -> false;
@@ -60,7 +60,7 @@ final class Invalidation implements AnswerWatch {
         return false;
     }
 
-    /** Only what is of the same origin: nobody speaks for another. */
+    /** Only same-origin references count, so that one origin cannot invalidate another's entries. */
     private void named(String reference, Set<String> targets) {
         if (reference.isEmpty()) {
             return;
@@ -72,7 +72,7 @@ final class Invalidation implements AnswerWatch {
                 targets.add(url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
             }
         } catch (IllegalArgumentException malformed) {
-            // It names nothing.
+            // A malformed reference invalidates nothing.
         }
     }
 

@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 
-/** For a route without a cache whose requests change what another one, of the same URLs, has stored. */
+/** Lets a route without a cache invalidate entries that other routes store for the same URLs. */
 public final class InvalidationFilter implements Filter {
     private final CacheStores stores;
     private final SameResource same;

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What makes requests of one policy the same. Thread-safe. */
+/** Computes the cache keys of one policy. Thread-safe. */
 final class KeyRule {
     private static final FieldName[] OVERRIDES = {
         FieldName.loose("x-http-method-override"),
@@ -33,7 +33,7 @@ final class KeyRule {
     };
     private static final FieldName CONNECTION = FieldName.of("connection");
 
-    /** What {@code Connection} names in good faith. */
+    /** Legitimate {@code Connection} options. */
     private static final Set<String> OF_CONNECTIONS =
             Set.of("", "close", "keep-alive", "upgrade", "http2-settings", "te", "trailer", "proxy-connection");
 
@@ -53,19 +53,19 @@ final class KeyRule {
         consumer = policy.consumer();
     }
 
-    /** Fields that the gateway writes itself. */
+    /** Headers that the gateway sets itself. */
     OwnFields own() {
         return own;
     }
 
-    /** Whether answers differ by something that is neither in the client's request nor in the key. */
+    /** Whether the response varies on something that is in neither the client's request nor the key. */
     boolean isBeyondKey(List<String> vary) {
         return vary.contains("*") || own.isAmong(vary, consumer);
     }
 
     /**
-     * Whether it says by a field that is not of the key that something else is asked for than its line does. Some frameworks believe
-     * that, and others would get what they answer. Likewise where the backend does not get a field that counts here.
+     * Whether an unkeyed header overrides the request line. Some frameworks honor such headers, which would poison the
+     * cache. Also true if a significant header is hidden from the backend.
      */
     boolean isOverridden(RequestHead head) {
         for (FieldName name : OVERRIDES) {
@@ -76,7 +76,7 @@ final class KeyRule {
         return hidesFields(head);
     }
 
-    /** What {@code Connection} names is not forwarded (RFC 9110 §7.6.1). */
+    /** Headers named in {@code Connection} are not forwarded (RFC 9110 §7.6.1). */
     private static boolean hidesFields(RequestHead head) {
         String named = head.joined(CONNECTION, ",");
         if (named == null) {
@@ -99,7 +99,7 @@ final class KeyRule {
         return consumer;
     }
 
-    /** The part of a query that counts; in the order of the policy where that has a say. */
+    /** The keyed part of a query, in the policy's order if it lists parameters. */
     String query(String raw) {
         if (query.isEmpty()) {
             return raw;
@@ -115,14 +115,14 @@ final class KeyRule {
         return kept.toString();
     }
 
-    /** An address with what counts of its query. */
+    /** The URL with only the keyed part of its query. */
     String url(String url) {
         int question = url.indexOf('?');
         String kept = question < 0 ? "" : query(url.substring(question + 1));
         return question < 0 ? url : kept.isEmpty() ? url.substring(0, question) : url.substring(0, question + 1) + kept;
     }
 
-    /** Names of parameters that do not count: the backend must not see them, or it could answer by them. */
+    /** Unkeyed parameters. They must not reach the backend, whose response could depend on them. */
     List<String> surplus(FilterContext exchange, RouteKey route) {
         RequestHead head = exchange.head();
         if (query.isEmpty() || head.queryStart() == head.queryEnd()) {
@@ -139,7 +139,7 @@ final class KeyRule {
         return surplus;
     }
 
-    /** What besides the URL and {@code Vary} makes a difference; empty: nothing. */
+    /** The part of the key besides URL and {@code Vary}; may be empty. */
     String discriminator(FilterContext exchange, RouteKey route) {
         boolean versioned = exchange.route().api() != null;
         boolean reads = !route.headers().isEmpty()
@@ -167,20 +167,20 @@ final class KeyRule {
         return key.toString();
     }
 
-    /** All that backends are told of a consumer: one that has left a group gets no response that was made for its members. */
+    /** All consumer attributes that backends see, so that leaving a group also changes the key. */
     private static String told(ConsumerPlan caller) {
         String groups = caller.groups().isEmpty() ? "" : String.join(",", new TreeSet<>(caller.groups()));
         return "=" + caller.name() + "\n" + groups + "\n" + caller.plan();
     }
 
-    /** Whether responses to anonymous requests are not for this one, unless they say that they are for all. */
+    /** Whether responses to anonymous requests may serve this one only if marked as shared. */
     boolean isApart(FilterContext exchange) {
         boolean known = exchange.identity() != null || Asked.has(exchange.head(), Asked.AUTHORIZATION);
         boolean ofItsOwn = consumer && exchange.consumer() != null;
         return known && authenticated && !ofItsOwn;
     }
 
-    /** What the rules read, as they are going to see it: with what filters have said by now. */
+    /** Appends the inputs of the route's rules, including changes by earlier filters. */
     private void read(FilterContext exchange, RouteKey route, StringBuilder key) {
         key.append("\n~");
         for (FieldName name : route.headers()) {
@@ -198,19 +198,19 @@ final class KeyRule {
     }
 
     /**
-     * Fields of requests that the gateway writes itself. What a client says there reaches no backend, so answers that differ by them cannot
-     * be told apart by the client's request. Thread-safe.
+     * Request headers that the gateway sets. The client's values never reach a backend, so they cannot select a
+     * variant. Thread-safe.
      */
     static final class OwnFields {
         private static final Set<String> ALWAYS =
                 Set.of("x-forwarded-for", "x-request-id", "client-cert", "client-cert-chain");
 
-        /** What these say follows from who the consumer is. */
+        /** These headers are determined by the consumer. */
         private static final String OF_CONSUMER = "x-consumer-";
 
         private volatile Set<FieldName> identity = Set.of();
 
-        /** Those of earlier revisions of the document stay: their exchanges may still be under way. */
+        /** Keeps the headers of earlier revisions, whose exchanges may still be running. */
         synchronized void add(FieldName... fields) {
             Set<FieldName> all = new LinkedHashSet<>(identity);
             all.addAll(List.of(fields));
@@ -218,10 +218,10 @@ final class KeyRule {
         }
 
         /**
-         * Whether one of these fields is the gateway's own.
+         * Whether the gateway sets any of these headers.
          *
-         * @param vary lower case
-         * @param byConsumer each consumer has answers of its own
+         * @param vary lower-case names
+         * @param byConsumer whether the key includes the consumer
          */
         boolean isAmong(List<String> vary, boolean byConsumer) {
             for (String name : vary) {
@@ -233,7 +233,7 @@ final class KeyRule {
             return false;
         }
 
-        /** Whether the backend is told more of who calls than which consumer it is: a claim, or what a decider has said. */
+        /** Whether the backend gets identity data beyond the consumer, such as a claim or auth server headers. */
         boolean tellMore(FilterContext exchange) {
             for (FieldName name : identity) {
                 if (!name.toString().startsWith(OF_CONSUMER)

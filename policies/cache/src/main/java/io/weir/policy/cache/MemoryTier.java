@@ -11,11 +11,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one cache has in memory. Caffeine says what gives way to what; the bytes are in slabs outside of the heap. What is found
- * is decoded, and kept decoded where it is asked for often. Thread-safe; a look-up takes no lock.
+ * A cache's memory tier. Caffeine decides eviction; the bytes are in off-heap slabs. Entries are decoded on lookup, and
+ * hot ones stay decoded. Thread-safe; lookups take no lock.
  */
 final class MemoryTier {
-    /** Less than the slabs have, as room is lost between blocks of different sizes. */
+    /** Leaves part of the slabs free to allow for fragmentation. */
     private static final int LEFT_FREE = 32;
 
     private static final int ROUNDS = 8;
@@ -52,7 +52,7 @@ final class MemoryTier {
         slot.removed();
     }
 
-    /** What is under the key; null: nothing. */
+    /** Null if absent. */
     @Nullable
     Held find(String key) {
         Slot slot = slots.getIfPresent(new Slot(Slot.hash(key)));
@@ -81,7 +81,7 @@ final class MemoryTier {
         }
     }
 
-    /** Held for the caller, as it may give way at once; null: there is no room. The body's bytes are copied. */
+    /** Stores a copy. The entry is returned retained, since it may be evicted at once; null if memory is full. */
     @Nullable
     Entry put(String key, Stored stored) {
         Entry entry = entry(key, stored);
@@ -91,7 +91,6 @@ final class MemoryTier {
         return entry;
     }
 
-    /** The same unless there is something under the key. */
     void putIfAbsent(String key, Stored stored) {
         Entry entry = entry(key, stored);
         if (entry != null && slots.asMap().putIfAbsent(entry, entry) != null) {
@@ -107,7 +106,7 @@ final class MemoryTier {
         return entry;
     }
 
-    /** What was asked for the longest ago gives way: there is room, but in parts that are too small. */
+    /** Evicts the coldest entries when free memory is too fragmented. */
     private boolean makeRoom() {
         List<Slot> coldest = slots.policy()
                 .eviction()
@@ -121,7 +120,7 @@ final class MemoryTier {
         return !coldest.isEmpty();
     }
 
-    /** By what the answers of a URL differ from now on. */
+    /** Updates the Vary index of a URL. */
     Variants differ(String key, Function<@Nullable Variants, Variants> change) {
         Signpost[] result = new Signpost[1];
         slots.asMap().compute(new Slot(Slot.hash(key)), (any, before) -> {
@@ -134,7 +133,7 @@ final class MemoryTier {
         return result[0].variants();
     }
 
-    /** Drops this very answer, not one that has taken its place. */
+    /** Removes exactly this response, not a replacement. */
     @SuppressWarnings("ReferenceEquality")
     void remove(Stored stored) {
         Entry entry = stored.entry();
@@ -146,24 +145,24 @@ final class MemoryTier {
         }
     }
 
-    /** Drops what is under the key, whatever it is; false: there is nothing. */
+    /** Returns false if the key was absent. */
     boolean remove(String key) {
         return remove(Slot.hash(key));
     }
 
-    /** The same by the key's hash. */
+    /** Removes by key hash. */
     boolean remove(long hash) {
         return slots.asMap().remove(new Slot(hash)) != null;
     }
 
-    /** All of it; how much that was. */
+    /** Returns the number of entries removed. */
     long clear() {
         long count = slots.estimatedSize();
         slots.invalidateAll();
         return count;
     }
 
-    /** Drops the answers that are meant; each is decoded for that. How many they were. */
+    /** Decodes every entry and removes the matching ones. Returns their number. */
     long removeIf(Predicate<Stored> meant) {
         long count = 0;
         for (Slot slot : slots.asMap().values()) {
@@ -197,19 +196,19 @@ final class MemoryTier {
                 .orElse(0L);
     }
 
-    /** Bytes of all blocks outside of the heap that are taken. */
+    /** The allocated off-heap bytes. */
     long taken() {
         return memory.slabs().used();
     }
 
-    /** Nothing is stored any more; the memory goes back unless something is still being sent. */
+    /** Clears the tier and frees its memory, unless a body is still being sent. */
     boolean close() {
         clear();
         slots.cleanUp();
         return memory.slabs().close();
     }
 
-    /** Where answers of a URL differ, what lies under its key. */
+    /** Stored under the key of a URL whose responses vary. */
     private static final class Signpost extends Slot {
         private static final int OVERHEAD = 500;
 
@@ -236,21 +235,18 @@ final class MemoryTier {
         }
     }
 
-    /**
-     * Entries that were asked for lately, decoded: as many as there are places, each found by its hash. Who reads a place sees a
-     * whole one or none, as all that it consists of is final. Thread-safe.
-     */
+    /** A direct-mapped cache of decoded entries. Racy reads are safe because of their final fields. Thread-safe. */
     private static final class Decoded {
         private static final int MIN = 16;
         private static final int MAX = 4096;
         private static final int PER_PLACE = 32 << 10;
 
-        /** Larger ones are decoded each time: clients and backends choose how long keys and heads are. */
+        /** Larger entries are decoded on each lookup, because clients and backends control key and head sizes. */
         private static final int MAX_SIZE = 4 << 10;
 
         private final @Nullable Stored[] places;
 
-        /** @param memory of the cache, of which they take a small part */
+        /** @param memory the cache capacity, of which this uses a small fraction */
         Decoded(long memory) {
             long wanted = Math.max(MIN, Math.min(MAX, memory / PER_PLACE));
             places = new Stored[(int) Long.highestOneBit(wanted)];
@@ -260,7 +256,7 @@ final class MemoryTier {
             return (int) (entry.hash() >>> 40) & places.length - 1;
         }
 
-        /** Null: this very entry is not there. */
+        /** Null unless exactly this entry is cached. */
         @SuppressWarnings("ReferenceEquality")
         @Nullable
         Stored find(Entry entry) {

@@ -5,11 +5,11 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node's cache asks another's besides the request itself; one field of it.
+ * The metadata of a peer cache request, sent in one header.
  *
- * @param from the member that asks
- * @param flight what it is for there; of a pull, what is wanted of here
- * @param print of the policy: nodes whose policies say different things have nothing for each other
+ * @param from the requesting member
+ * @param flight the sender's fetch id or, for a pull, the receiver's
+ * @param print the policy fingerprint; nodes share entries only if it matches
  */
 record PeerAsk(
         Kind kind,
@@ -22,11 +22,10 @@ record PeerAsk(
         String discriminator) {
     private static final int PARTS = 8;
 
-    /** Why. */
     enum Kind {
-        /** Whether the owner has it, or will. */
+        /** Asks the owner for a stored or pending response. */
         ASK,
-        /** The owner wants what the other has begun to fetch. */
+        /** The owner requests the response that a peer has started to fetch. */
         PULL
     }
 
@@ -43,7 +42,7 @@ record PeerAsk(
                 coded(discriminator));
     }
 
-    /** Null: it is not understood. */
+    /** Null if malformed. */
     static @Nullable PeerAsk parse(String text) {
         String[] parts = text.split("\\.", -1);
         if (parts.length != PARTS) {

@@ -12,8 +12,9 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the caches of other nodes from this node's: with what is stored, with what is being fetched, or with a word. Whoever
- * is told to fetch what this node owns is asked for it at once. Nothing that comes here ever goes to a backend. Thread-safe.
+ * Serves peer cache requests with a stored response, an arriving one or a status word. When a peer is instructed to
+ * fetch a key that this node owns, this node immediately pulls the response from it. Never forwards to a backend.
+ * Thread-safe.
  */
 public final class PeerDoor implements Filter {
     private static final Problem NOT_A_PEER = Problem.of(403, "not-a-peer", "Not a node of this cluster");
@@ -29,7 +30,6 @@ public final class PeerDoor implements Filter {
         this.stores = stores;
     }
 
-    /** One question. */
     private record Question(CacheStore store, PeerAsk ask, Asked asked) {}
 
     @Override
@@ -51,7 +51,7 @@ public final class PeerDoor implements Filter {
         return look(exchange, new Question(store, ask, Asked.byPeer(head, ask)), 0);
     }
 
-    /** What may be on disk comes to memory first, as for clients. */
+    /** Loads from disk first, as for client requests. */
     private Outcome look(FilterContext exchange, Question question, int loads) {
         CacheStore store = question.store;
         String key = loads == CacheFilter.MAX_LOADS ? null : store.onDisk(question.asked, exchange.head());
@@ -99,7 +99,7 @@ public final class PeerDoor implements Filter {
         if (other != null) {
             return join(exchange, question, other, waits);
         }
-        if (leaving) { // whoever was told to fetch would be the only one to know: the next in the ranking decides
+        if (leaving) { // no other node would learn of the fetch, so the next in the ranking decides
             exchange.deny(LEAVING);
             return Outcome.ANSWERED;
         }
@@ -112,7 +112,7 @@ public final class PeerDoor implements Filter {
         return say(exchange, PeerWords.FILL);
     }
 
-    /** What the other is about to fetch becomes this node's. */
+    /** Copies the response that the peer is about to fetch into this node's cache. */
     private static void pull(
             FilterContext exchange, Question question, Flight own, @Nullable Stored stale, CachePeer peer) {
         CacheStore store = question.store;
@@ -124,7 +124,7 @@ public final class PeerDoor implements Filter {
         new Transfer(store, exchange, peer, asked, selecting, own, stale, false, pulled).begin(request);
     }
 
-    /** Who waits here for what is pulled looks again when nothing comes of it. */
+    /** Releases local waiters if the pull fails. */
     private record Pulled(CacheStore store, Asked asked, Flight flight) implements Transfer.Told {
         @Override
         public void waiting() {}
@@ -162,12 +162,12 @@ public final class PeerDoor implements Filter {
         return Outcome.WAIT;
     }
 
-    /** What the other waits for itself; or something else than it has told of. */
+    /** Whether joining would deadlock, or the pull refers to a different fetch. */
     private static boolean isInVain(PeerAsk ask, Flight flight) {
         return ask.kind() == PeerAsk.Kind.PULL ? flight.number() != ask.flight() : flight.waitsFor(ask.from());
     }
 
-    /** It has begun to come, or will not come; or nothing has happened, and it is waited for again. */
+    /** Continues after a wait: the response has started, the fetch has ended, or it is still pending. */
     private Outcome goOn(FilterContext exchange, Question question, Flight flight, int waits) {
         CacheStore store = question.store;
         boolean whole = question.asked.conditional();
@@ -180,7 +180,7 @@ public final class PeerDoor implements Filter {
                 : answer(exchange, question, waits + 1);
     }
 
-    /** {@link Outcome#CONTINUE}: it is gone meanwhile. */
+    /** Returns {@link Outcome#CONTINUE} if the entry was removed concurrently. */
     private Outcome give(FilterContext exchange, Question question, Stored stored) {
         CacheStore store = question.store;
         if (!StoredAnswers.give(exchange, question.asked, stored)) {

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the owner of a key for its answer, and those that take its place if it does not say a word, before the backend is asked.
- * Only on the loop of the exchange that wants the answer.
+ * Requests a response from the key's owner, and from its successors if it does not reply, before going to the backend.
+ * Confined to the exchange's loop.
  */
 final class PeerFetch implements Transfer.Told {
     private static final int MAX_ASKED = 3;
@@ -28,12 +28,16 @@ final class PeerFetch implements Transfer.Told {
     private int next;
     private String member = "";
 
-    /** How the exchange goes on. Never called within {@link #begin}. */
+    /** Continues the exchange. Never called within {@link #begin}. */
     interface Then {
-        /** From the flight, which is open or has landed. */
+        /** The response is available from the pending fetch, streaming or complete. */
         void given(String word);
 
-        /** It asks the backend. {@code forOthers}: the flight is theirs as well, and to be fed. */
+        /**
+         * The exchange must go to the backend.
+         *
+         * @param forOthers whether it must also feed the pending fetch
+         */
         void fill(boolean forOthers);
     }
 
@@ -56,7 +60,7 @@ final class PeerFetch implements Transfer.Told {
         this.selecting = PeerWords.copy(exchange.head(), asked);
     }
 
-    /** False: the key is this node's own, or nobody else can be asked. */
+    /** Returns false if this node owns the key or no peer is available. */
     static boolean begin(
             CacheStore store, FilterContext exchange, Asked asked, Flight flight, @Nullable Stored stale, Then then) {
         PeerBook.Circle circle = store.peering().circle();
@@ -67,7 +71,7 @@ final class PeerFetch implements Transfer.Told {
         return new PeerFetch(store, exchange, asked, flight, stale, circle, then).ask();
     }
 
-    /** Whether another node is to be asked about this first. */
+    /** Whether a peer should be queried first. */
     static boolean isOfUse(CacheStore store, Asked asked) {
         PeerBook.Circle circle = store.peering().circle();
         return isShared(store, asked, circle)
@@ -80,7 +84,7 @@ final class PeerFetch implements Transfer.Told {
         return store.policy().cluster() && circle.members().size() > 1 && !store.wasInvalidated(asked.primary());
     }
 
-    /** False: there is nobody to ask. */
+    /** Returns false if no peer is left. */
     private boolean ask() {
         while (next < MAX_ASKED && next < ranking.size()) {
             member = ranking.get(next++);
@@ -104,7 +108,7 @@ final class PeerFetch implements Transfer.Told {
         new Transfer(store, exchange, peer, asked, selecting, flight, stale, true, this).begin(question);
     }
 
-    /** The exchange may wait for as long as there are signs of life. */
+    /** Extends the wait as long as the peer reports progress. */
     @Override
     public void waiting() {
         exchange.resume(Outcome.WAIT);

@@ -10,29 +10,29 @@ import io.weir.protocol.http.RequestParser;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 
-/** How nodes' caches speak with each other: a GET with what the client's request says, so that the right variant is chosen. */
+/** The peer cache protocol: a GET with the client's headers, so that the peer selects the right variant. */
 final class PeerWords {
-    /** Of a question: what lets in. Of an answer: what it is, and which purges it has outlived. */
+    /** In a request, the access token. In a reply, the status word and the purges that predate the entry. */
     static final FieldName PEER = FieldName.of("weir-peer");
 
     static final FieldName ASK = FieldName.of("weir-peer-ask");
 
-    /** The one who asks is to fetch it, and will be asked for it. */
+    /** The requester must fetch the response, and the owner will pull it. */
     static final String FILL = "fill";
 
-    /** The one who asks is to fetch it, and is not waited for. */
+    /** The requester must fetch the response, and the owner will not wait for it. */
     static final String ALONE = "alone";
 
-    /** It is not fit to be stored. */
+    /** The response is not cacheable. */
     static final String PASS = "pass";
 
-    /** Whether the node is there; nothing else is asked. */
+    /** A liveness probe. */
     static final String ALIVE = "alive";
 
-    /** It is stored; what follows are numbers of purges. */
+    /** The response is stored; purge ids follow. */
     static final String HIT = "hit";
 
-    /** It comes as it is being fetched. */
+    /** The response is streamed while it is being fetched. */
     static final String LIVE = "live";
 
     private static final int MAX_FIELDS = 400;
@@ -60,14 +60,14 @@ final class PeerWords {
 
     private PeerWords() {}
 
-    /** What a client may send is more than what goes between nodes. */
+    /** Clients may send larger heads than peers accept. */
     static boolean isTooLarge(RequestHead head) {
         int fields = head.fieldCount();
         int bytes = fields == 0 ? 0 : head.valueEnd(fields - 1) - head.pathStart();
         return fields > MAX_FIELDS || bytes > MAX_BYTES;
     }
 
-    /** A request that can be kept: what of it chooses among variants. */
+    /** A copy of the variant-selecting parts of a request that can outlive its exchange. */
     static RequestHead copy(RequestHead head, Asked asked) {
         byte[] lines = bytes(lines(head, asked, null).append("\r\n"));
         ParsedRequest copy = new ParsedRequest(lines.length);
@@ -78,7 +78,7 @@ final class PeerWords {
         return copy;
     }
 
-    /** @param conditions lines, maybe none */
+    /** @param conditions conditional header lines; may be empty */
     static byte[] question(RequestHead head, Asked asked, PeerAsk ask, CachePeer peer, String conditions) {
         StringBuilder lines = lines(head, asked, peer.token())
                 .append("weir-peer: ")
@@ -91,7 +91,7 @@ final class PeerWords {
         return bytes(lines);
     }
 
-    /** A question that any node answers at once. */
+    /** A liveness probe, which any node replies to immediately. */
     static byte[] alive(CachePeer peer) {
         return bytes(new StringBuilder("GET / HTTP/1.1\r\nhost: weir\r\nweir-peer: ")
                 .append(peer.token())
@@ -120,7 +120,7 @@ final class PeerWords {
         return lines;
     }
 
-    /** What another node needs to know of a credential: whether it is the same. */
+    /** Hashes a credential, since peers only need to compare it. */
     private static String veiled(String secret) {
         return Sha256.hex(secret.getBytes(StandardCharsets.ISO_8859_1));
     }

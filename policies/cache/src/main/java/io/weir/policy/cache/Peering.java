@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The caches of the other nodes, and which of them did not answer just now. Thread-safe. */
+/** The peer caches, with a backoff for unresponsive ones. Thread-safe. */
 final class Peering {
-    /** Who says nothing for so long is as good as dead. Those who wait for a backend say so each second. */
+    /** A peer silent for this long counts as dead. Peers waiting for a backend report progress every second. */
     static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final long REST_NANOS = 1_000_000_000L;
@@ -24,7 +24,7 @@ final class Peering {
         this.clock = clock;
     }
 
-    /** By which it is told who waits, and who says nothing. */
+    /** Times waiting requests and unresponsive peers. */
     LongSupplier clock() {
         return clock;
     }
@@ -41,7 +41,7 @@ final class Peering {
         return book.token();
     }
 
-    /** Null: it cannot be asked now. */
+    /** Null if the peer is currently unavailable. */
     @Nullable
     CachePeer peer(String member) {
         Long until = resting.get(member);
@@ -51,7 +51,7 @@ final class Peering {
         return book.peer(member);
     }
 
-    /** It is left alone for a moment. */
+    /** Starts a short backoff. */
     void failed(String member) {
         resting.put(member, clock.getAsLong() + REST_NANOS);
     }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Under what an entry is found by those who purge.
+ * The attributes of an entry that purges match.
  *
- * @param authority host, and port where the client named one; lower case
- * @param target path and query, as far as that counts
- * @param tags of {@code Cache-Tag} and {@code Surrogate-Key}
+ * @param authority the lower-case host, with the port if the client sent one
+ * @param target the path and keyed query
+ * @param tags from {@code Cache-Tag} and {@code Surrogate-Key}
  */
 record Place(String authority, String target, List<String> tags) {
-    /** @param key under which it lies: of {@link Asked#primary}, and after a line end what else makes a difference */
+    /** @param key the cache key: {@link Asked#primary}, optionally followed by a newline and variant data */
     static Place of(String key, List<String> tags) {
         int slash = key.indexOf('/');
         int end = key.indexOf('\n');
@@ -30,7 +30,7 @@ record Place(String authority, String target, List<String> tags) {
         };
     }
 
-    /** A URL without a port means all of them, whatever its scheme. */
+    /** A URL without a port matches all ports, whatever its scheme. */
     private boolean isAt(String url, boolean prefix) {
         int from = url.indexOf("://");
         from = from < 0 ? 0 : from + 3;

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The latest purges of one cache, numbered. What was asked for before a purge must not be stored after it: entries carry the
- * number up to which they have been held against the log. Nodes number purges differently; what comes from another node comes
- * with the names of those that it has outlived there. Thread-safe; readers take no lock.
+ * A cache's recent purges, numbered in sequence. A response requested before a purge must not be stored after it, so
+ * entries carry the last number they were checked against. Numbers are local to a node; an entry from a peer comes with
+ * the ids of the purges that predate it. Thread-safe; readers take no lock.
  */
 final class PurgeLog {
     static final int KEPT = 1024;
 
-    /** So many names are told at most, the latest: who misses one takes the answer for an old one. */
+    /** Limit on purge ids sent to a peer, newest first. A peer that misses one treats the response as purged. */
     private static final int TOLD = 256;
 
-    /** No node that was cut off for so long is still a member. */
+    /** A node partitioned for this long is no longer a member. */
     private static final long SPREAD_NANOS = 15 * 60 * 1_000_000_000L;
 
     private volatile State state = new State(0, List.of());
@@ -25,7 +25,7 @@ final class PurgeLog {
 
     private record State(long last, List<Entry> latest) {}
 
-    /** Those that are still known, oldest first: all, where they are as many as {@link #last}. */
+    /** The retained purges, oldest first. Complete if their count equals {@link #last}. */
     List<Purge> known() {
         return state.latest.stream().map(Entry::purge).toList();
     }
@@ -35,7 +35,7 @@ final class PurgeLog {
         return state.last;
     }
 
-    /** @param id by which other nodes know it; empty: they do not */
+    /** @param id the cluster-wide id; empty if it has none */
     synchronized void add(String id, Purge purge) {
         State before = state;
         List<Entry> latest = new ArrayList<>(before.latest);
@@ -44,7 +44,7 @@ final class PurgeLog {
         state = new State(before.last + 1, List.copyOf(latest.subList(surplus, latest.size())));
     }
 
-    /** Whether one after number {@code checked} is about the entry; also where that can no longer be told. */
+    /** Whether a purge after {@code checked} matches the entry. Also true if the log no longer reaches back that far. */
     boolean hits(Stored entry, long checked) {
         State now = state;
         long missing = now.last - checked;
@@ -59,7 +59,7 @@ final class PurgeLog {
         return false;
     }
 
-    /** The names of purges up to number {@code checked} that are about what lies there, with dots between. */
+    /** The dot-separated ids of matching purges up to {@code checked}. */
     String outlived(Place place, long checked) {
         State now = state;
         StringBuilder names = new StringBuilder();
@@ -74,7 +74,7 @@ final class PurgeLog {
         return names.toString();
     }
 
-    /** Whether one is about what lies there, and not among those. */
+    /** Whether a matching purge is missing from {@code outlived}. */
     boolean lacks(Place place, Set<String> outlived) {
         State now = state;
         for (Entry entry : now.latest) {

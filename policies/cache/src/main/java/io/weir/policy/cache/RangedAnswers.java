@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Parts of what is stored (RFC 9110 §14, §15.3.7, §15.5.17): one as it is, several as {@code multipart/byteranges}. */
+/** Serves ranges of a stored response (RFC 9110 §14, §15.3.7, §15.5.17), several as {@code multipart/byteranges}. */
 final class RangedAnswers {
-    /** Fields that are about the whole, or would make caches take a 416 for it. */
+    /** The headers kept in a 416. Others describe the full response or could get the 416 cached in its place. */
     private static final Set<String> OF_A_416 = Set.of("date", "vary");
 
     private RangedAnswers() {}
 
-    /** Null: the whole is the answer. */
+    /** Null if the full response should be sent. */
     static @Nullable ServedAnswer of(Stored stored, String asked) {
         long whole = stored.body().length();
         ByteRanges ranges = ByteRanges.parse(asked, whole);
@@ -71,7 +71,7 @@ final class RangedAnswers {
                 StoredHead.bytes(206, "Partial Content", lines), stored.body(), part.start(), part.length());
     }
 
-    /** What overlaps has become one: all parts together are hardly more than the whole. */
+    /** Overlapping ranges are already merged, so the total barely exceeds the full body. */
     private static ServedAnswer several(Stored stored, List<ByteRanges.Part> parts, long whole) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String boundary = "weir-%016x%016x".formatted(random.nextLong(), random.nextLong());
@@ -96,20 +96,20 @@ final class RangedAnswers {
     }
 
     /**
-     * Parts of a stored body with lines between them, without a copy: many clients that ask for many parts, and take them slowly, cost no
-     * more than those that ask for the whole. Holding it holds the whole. Thread-safe.
+     * A zero-copy multipart view of a stored body, so that slow multi-range clients cost no more than others. Retaining
+     * it retains the whole body. Thread-safe.
      */
     private static final class PartsBody implements StoredBody {
         private final StoredBody whole;
         private final List<Piece> pieces;
         private final long length;
 
-        /** Some of what is sent. */
+        /** A segment of the multipart body. */
         sealed interface Piece {
             long length();
         }
 
-        /** @param bytes heads of parts */
+        /** @param bytes boundaries and part headers */
         record Lines(byte[] bytes) implements Piece {
             @Override
             public long length() {
@@ -117,7 +117,7 @@ final class RangedAnswers {
             }
         }
 
-        /** @param start in the whole */
+        /** @param start the offset in the full body */
         record Span(long start, long length) implements Piece {}
 
         PartsBody(StoredBody whole, List<Piece> pieces) {

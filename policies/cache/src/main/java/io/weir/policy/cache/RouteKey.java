@@ -5,13 +5,12 @@ import io.weir.protocol.http.FieldName;
 import java.util.List;
 
 /**
- * What a route adds to the keys of its cache policy, because rules behind the cache make other requests and responses of those that it
- * sees. Immutable.
+ * A route's addition to the cache key, needed because rules behind the cache transform messages. Immutable.
  *
- * @param route its name, and a digest of these rules: when they change, nothing that was stored before is found
- * @param headers that they read
- * @param query names of parameters that they read
- * @param changed whether responses reach clients in another form than backends give them
+ * @param route the route name and a digest of those rules; changing them hides all earlier entries
+ * @param headers the headers that the rules read
+ * @param query the parameters that the rules read
+ * @param changed whether responses are transformed
  */
 public record RouteKey(String route, List<FieldName> headers, List<String> query, boolean changed) {
     private static final char DIGEST = '~';

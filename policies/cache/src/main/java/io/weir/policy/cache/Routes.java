@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Numbers for the names of routes, which entries have in their place. Thread-safe. */
+/** Maps route names to the compact ids stored in entries. Thread-safe. */
 final class Routes {
     private static final int MAX = 0xFFFF;
 
     private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
     private final List<String> names = new CopyOnWriteArrayList<>();
 
-    /** -1: there are too many already. */
+    /** Returns -1 if the table is full. */
     int number(String name) {
         Integer known = numbers.get(name);
         return known != null ? known : add(name);

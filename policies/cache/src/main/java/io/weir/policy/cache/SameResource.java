@@ -8,14 +8,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Under which targets the versions of an API have one resource: a change through one of them is a change of all. Immutable. */
+/** Maps a resource to its URLs in all versions of an API, so that a change invalidates all of them. Immutable. */
 public final class SameResource {
-    /** Of what has no versions. */
+    /** For unversioned routes. */
     public static final SameResource NONE = new SameResource("", List.of());
 
     private record Version(String prefix, String name, boolean isDefault, VersionPaths paths) {}
 
-    /** Of queries, where these name versions; else empty. */
+    /** The query parameter that selects the version; empty if there is none. */
     private final String parameter;
 
     private final List<Version> versions;
@@ -46,7 +46,7 @@ public final class SameResource {
                 api.versioning().by() == Api.By.QUERY ? api.versioning().name() : "", List.copyOf(versions));
     }
 
-    /** @param target path and query; it is among them */
+    /** @param target path and query; included in the result */
     Set<String> targets(String target) {
         int question = target.indexOf('?');
         String path = question < 0 ? target : target.substring(0, question);
@@ -75,7 +75,7 @@ public final class SameResource {
         return path.startsWith(prefix) && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
     }
 
-    /** With the version's name in the query where it belongs there; without any for a default version as well. */
+    /** The query with the version parameter, if used; for the default version also without it. */
     private List<String> named(String query, Version version) {
         if (parameter.isEmpty()) {
             return List.of(query);

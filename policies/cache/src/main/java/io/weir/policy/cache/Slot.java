@@ -3,8 +3,8 @@ package io.weir.policy.cache;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A place in the memory tier, which is its own key: known by a hash of the key's text with a seed of this process. Two keys with
- * one hash cannot be stored at once; whoever finds an entry compares the text.
+ * A memory tier entry that serves as its own key, identified by a key hash with a per-process seed. Colliding keys
+ * displace each other, so lookups compare the full key.
  */
 class Slot {
     private static final long SEED = ThreadLocalRandom.current().nextLong();
@@ -29,12 +29,12 @@ class Slot {
         return hash;
     }
 
-    /** Bytes, with what the objects take. */
+    /** The size in bytes, including object overhead. */
     int weight() {
         return 0;
     }
 
-    /** It is not in store any more. */
+    /** Called on removal from the store. */
     void removed() {}
 
     @Override

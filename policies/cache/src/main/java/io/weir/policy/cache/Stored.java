@@ -6,7 +6,7 @@ import io.weir.policy.cache.decide.Reuse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer that is, or is to be, in store. Immutable but for what it has been held against; shared by all loops.
+ * A response that is or will be cached. Shared by all loops; immutable except for its purge check number.
  *
  * @see StoredHead
  */
@@ -26,11 +26,11 @@ final class Stored implements Held {
     private final long checked;
 
     /**
-     * One that is to be stored.
+     * A response to be stored.
      *
-     * @param lifetime in seconds, as {@code initialAge}
-     * @param arrivedNanos {@link System#nanoTime} of the answer or its latest confirmation
-     * @param checked up to this number it has been held against the log of purges
+     * @param lifetime in seconds, like {@code initialAge}
+     * @param arrivedNanos {@link System#nanoTime} of its arrival or last revalidation
+     * @param checked the last purge number it was checked against
      */
     Stored(
             String route,
@@ -54,7 +54,7 @@ final class Stored implements Held {
         this.checked = checked;
     }
 
-    /** One that has been found: in memory, or, without {@code entry}, on disk. */
+    /** A response found in memory or, without {@code entry}, on disk. */
     Stored(
             @Nullable Entry entry,
             StoredBody body,
@@ -80,13 +80,13 @@ final class Stored implements Held {
         this.checked = checked;
     }
 
-    /** Where it is in store; null: it is not. */
+    /** The memory entry, or null. */
     @Nullable
     Entry entry() {
         return entry;
     }
 
-    /** Under which it lies in store; empty: it does not. */
+    /** The cache key; empty if not stored. */
     String key() {
         return key;
     }
@@ -108,7 +108,7 @@ final class Stored implements Held {
         return headBytes;
     }
 
-    /** Only read while it is held. */
+    /** Must be retained while it is read. */
     StoredBody body() {
         return body;
     }
@@ -137,13 +137,13 @@ final class Stored implements Held {
         return arrivedNanos;
     }
 
-    /** Up to this number it has been held against the log of purges: of which an entry has the lower half. */
+    /** The last purge number it was checked against. A memory entry keeps only the low 32 bits. */
     long checked() {
         Entry known = entry;
         return known == null ? checked : known.checked & 0xFFFFFFFFL;
     }
 
-    /** It has been held against the log up to this number. */
+    /** Records a check against the purge log up to this number. */
     void check(long number) {
         Entry known = entry;
         if (known != null) {

@@ -11,7 +11,7 @@ import io.weir.protocol.http.value.HttpDate;
 import java.util.List;
 import java.util.Set;
 
-/** Makes of a stored answer what a request gets: whole, without body, a part of it, or that nothing has changed. */
+/** Serves a stored response in full, without a body, as a range or as a 304. */
 final class StoredAnswers {
     /** RFC 9110 §15.4.5. */
     private static final Set<String> OF_A_304 = Set.of(
@@ -26,7 +26,7 @@ final class StoredAnswers {
 
     private StoredAnswers() {}
 
-    /** Says how old it is; answers how long it is still fresh. */
+    /** Adds the {@code Age} header and returns the remaining freshness. */
     static long age(FilterContext exchange, Stored stored) {
         long age = stored.age(System.nanoTime());
         exchange.response().addHeader("Age", Long.toString(age));
@@ -34,9 +34,9 @@ final class StoredAnswers {
     }
 
     /**
-     * False: what was found has been dropped this very moment.
+     * Returns false if the entry was removed concurrently.
      *
-     * @param why the request would have been forwarded, had it not waited for another; empty: it has not waited
+     * @param why the forward reason of a coalesced request; empty if it did not wait
      */
     static boolean serve(FilterContext exchange, Asked asked, Stored stored, boolean fresh, String why) {
         if (!give(exchange, asked, stored)) {
@@ -47,20 +47,20 @@ final class StoredAnswers {
         return true;
     }
 
-    /** False: it has been dropped this very moment, which cannot be where the caller holds it. */
+    /** Returns false if the entry was removed concurrently, which cannot happen if the caller retains it. */
     static boolean give(FilterContext exchange, Asked asked, Stored stored) {
         if (!stored.body().retain()) {
             return false;
         }
         ServedAnswer answer = answer(exchange.head(), asked, stored);
         if (answer.body() == StoredBody.NONE) {
-            stored.body().release(); // all others are views of it, and hold it
+            stored.body().release(); // all other bodies are views that keep the reference
         }
         exchange.response().serve(answer);
         return true;
     }
 
-    /** The same with one that is still coming. */
+    /** Serves a response that is still arriving. */
     static void serve(FilterContext exchange, Arriving arriving, String why) {
         said(exchange, arriving.entry(), why);
         exchange.log().cache("hit");
@@ -76,7 +76,7 @@ final class StoredAnswers {
         }
     }
 
-    /** What another node's cache gives while it comes. */
+    /** Serves a response that is arriving from a peer. */
     static void fromPeer(FilterContext exchange, Arriving arriving, String why, String word) {
         age(exchange, arriving.entry());
         CacheStatus.peer(exchange, why, arriving.entry().head().status(), word);
@@ -103,7 +103,7 @@ final class StoredAnswers {
     }
 
     private static boolean isUnchanged(RequestHead head, StoredHead of) {
-        // RFC 9110 §13.1.3: beside a list of tags, if an empty one, the date does not count.
+        // RFC 9110 §13.1.3: If-None-Match, even if empty, overrides the date.
         long since = Asked.has(head, Asked.IF_NONE_MATCH)
                 ? HttpDate.NONE
                 : Asked.date(head, Asked.IF_MODIFIED_SINCE, of.nowSeconds());

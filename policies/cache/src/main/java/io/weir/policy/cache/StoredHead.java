@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A backend's head as it is stored: without what was meant for the connection, and what its directives take out (RFC 9111 §3.1),
- * and with what they mean.
+ * A stored response head with its parsed directives, without hop-by-hop headers and those that directives exclude (RFC
+ * 9111 §3.1).
  *
- * @param nowSeconds wall clock when it arrived
- * @param targeted whether {@code CDN-Cache-Control} has taken the place of {@code Cache-Control}
- * @param etag empty: none
+ * @param nowSeconds the wall-clock arrival time
+ * @param targeted whether {@code CDN-Cache-Control} replaced {@code Cache-Control}
+ * @param etag empty if none
  */
 record StoredHead(
         int status,
@@ -41,17 +41,17 @@ record StoredHead(
             "proxy-authenticate",
             "proxy-authentication-info",
             "proxy-authorization");
-    /** Of a 304: the stored body's bytes stay as they are, and so does what says how they are to be read (§3.2). */
+    /** A 304 leaves the stored body unchanged, so it cannot update the headers that describe its bytes (§3.2). */
     private static final Set<String> NOT_MERGED = Set.of("content-encoding", "content-range", "content-length");
 
-    /** RFC 9110 §7.6.1: these are for all recipients, whatever {@code Connection} says. */
+    /** Caching headers meant for all recipients, which {@code Connection} must not name (RFC 9110 §7.6.1). */
     private static final Set<String> FOR_ALL = Set.of("cache-control", "cdn-cache-control", "vary");
 
     private static final String ANYTHING = "*";
-    /** More fields than that make a difference at once: hardly anything would be found again. */
+    /** With more Vary headers, hits would be too unlikely. */
     static final int MAX_VARY = 16;
 
-    /** A field. */
+    /** A header. */
     record Line(String name, String value) {
         boolean is(String lower) {
             return name.equalsIgnoreCase(lower);
@@ -69,7 +69,7 @@ record StoredHead(
             if (!fields.isNamedByConnection(field)) {
                 lines.add(new Line(name, text(head, fields.valueStart(field), fields.valueEnd(field))));
             } else if (FOR_ALL.contains(name.toLowerCase(Locale.ROOT))) {
-                lines.add(new Line("Vary", ANYTHING)); // what must not be passed on cannot be held to later
+                lines.add(new Line("Vary", ANYTHING)); // uncacheable: a dropped caching header cannot be honored later
             }
         }
         return of(head.status(), text(head, head.reasonStart(), head.reasonEnd()), lines, nowSeconds);
@@ -109,12 +109,12 @@ record StoredHead(
         return all.toString();
     }
 
-    /** All values of the field with commas between; empty: it is not there. */
+    /** The header's comma-joined values; empty if absent. */
     String field(String name) {
         return joined(lines, name);
     }
 
-    /** Without what was not the backend's. */
+    /** Removes a header that did not come from the backend. */
     StoredHead without(String name) {
         List<Line> left = lines.stream().filter(line -> !line.is(name)).toList();
         return new StoredHead(status, reason, left, nowSeconds, control, targeted, times, etag);
@@ -124,7 +124,7 @@ record StoredHead(
         return has(lines, name);
     }
 
-    /** What a 304 says takes the place of what was there (§4.3.4). Where it does not say when it was made, it was now. */
+    /** Applies the headers of a 304 (§4.3.4). A missing date means now. */
     StoredHead merged(StoredHead confirmation) {
         List<Line> merged = new ArrayList<>();
         for (Line line : lines) {
@@ -148,7 +148,7 @@ record StoredHead(
         return !NOT_MERGED.contains(line.name.toLowerCase(Locale.ROOT));
     }
 
-    /** Lower case, sorted, each once; {@code *} among them: by anything. So is what is malformed, too much, or not to be stored. */
+    /** Lower-case, sorted and distinct. Contains {@code *} also if Vary is malformed, too long or excluded from storage. */
     List<String> vary() {
         TreeSet<String> names = new TreeSet<>();
         if (isTakenOut("vary") && has("vary")) {
@@ -176,7 +176,7 @@ record StoredHead(
         return List.copyOf(tags);
     }
 
-    /** A cookie that no directive takes out. */
+    /** Whether it has a {@code Set-Cookie} that no directive excludes. */
     boolean setsCookie() {
         return !isTakenOut("set-cookie") && has("set-cookie");
     }
@@ -191,7 +191,7 @@ record StoredHead(
         return !etag.isEmpty() || times.lastModified() != HttpDate.NONE;
     }
 
-    /** Whether parts of the one may follow parts of the other: both say so with a strong validator (RFC 9110 §8.8.2.2, §8.8.3.2). */
+    /** Whether both have the same strong validator, so that their bytes can be combined (RFC 9110 §8.8.2.2, §8.8.3.2). */
     boolean isSameAs(StoredHead other) {
         return status == other.status && hasValidator() && isNamedBy(other) && other.isNamedBy(this);
     }
@@ -210,7 +210,7 @@ record StoredHead(
         return new Conditions.Validators(etag, times.lastModified(), date());
     }
 
-    /** With the body's length; what is not to be kept is left out. */
+    /** The head to store: with the body length and without excluded headers. */
     StoredHead kept(long length) {
         List<Line> kept = new ArrayList<>();
         for (Line line : lines) {

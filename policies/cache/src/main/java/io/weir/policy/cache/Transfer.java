@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An answer that another node's cache has, on its way into this one: feeds a flight as a {@link Fetch} does. One loop. */
+/** Receives a response from a peer's cache and feeds a pending fetch, like {@link Fetch}. Confined to one loop. */
 final class Transfer implements PeerAnswer {
     private static final Duration ALIVE_PATIENCE = Duration.ofSeconds(2);
 
-    /** So often in a row there may be no connection to ask by: some eight seconds. */
+    /** Limit on consecutive probes that get no connection: about eight seconds. */
     private static final int MAX_UNKNOWN = 5;
 
     private final CacheStore store;
@@ -39,29 +39,29 @@ final class Transfer implements PeerAnswer {
     private long purged;
     private boolean over;
 
-    /** Who asked; told once. */
+    /** Receives the outcome, once. */
     interface Told {
-        /** It does not have it yet, but knows who fetches it. */
+        /** The peer reports that a fetch is in progress. */
         void waiting();
 
-        /** It has begun to come: the flight is open, and will land. */
+        /** The response has started. The transfer will complete the pending fetch. */
         void coming(String word);
 
-        /** What is stored holds, and was renewed: the flight has landed. */
+        /** The entry was revalidated and the pending fetch is complete. */
         void renewed();
 
-        /** It says {@code word} instead; the flight is as it was. */
+        /** The peer replied with a status word. The pending fetch is unchanged. */
         void nothing(String word);
 
-        /** No answer, or none that may be used; the flight is as it was. */
+        /** There was no usable reply. The pending fetch is unchanged. */
         void failed();
     }
 
     /**
-     * @param exchange beside which the other is asked, and which may be over before that
-     * @param selecting the request that it answers, which outlives its exchange
-     * @param stale may be renewed; null: there is nothing
-     * @param copy the other is the one that keeps it
+     * @param exchange the originating exchange, which may end first
+     * @param selecting a copy of the request that outlives the exchange
+     * @param stale the entry to revalidate, or null
+     * @param copy whether the peer owns the key
      */
     Transfer(
             CacheStore store,
@@ -85,7 +85,7 @@ final class Transfer implements PeerAnswer {
         this.filling = new Filling(store);
     }
 
-    /** Asks {@code question}. */
+    /** Sends the request. */
     void begin(byte[] question) {
         askedNanos = System.nanoTime();
         exchange.background().askPeer(peer, question, Peering.PATIENCE, this);
@@ -104,7 +104,7 @@ final class Transfer implements PeerAnswer {
         word = words[0];
         if (word.isEmpty()) {
             over = true;
-            told.failed(); // a stranger
+            told.failed(); // not a peer
             return;
         }
         boolean there = word.equals(PeerWords.HIT) || word.equals(PeerWords.LIVE);
@@ -114,7 +114,7 @@ final class Transfer implements PeerAnswer {
         arrivedNanos = System.nanoTime();
         arrivedAfter = (arrivedNanos - askedNanos) / 1_000_000_000L;
         StoredHead plain = arrived.without("weir-peer");
-        // Before the log is read: what is added to it meanwhile is found later.
+        // Read before the log, so that concurrent purges are caught later.
         purged = store.lastPurge();
         Set<String> outlived = Set.of((words.length < 2 ? "" : words[1]).split("\\."));
         Stored known = parsed.status() == 304 ? stale : null;
@@ -165,7 +165,7 @@ final class Transfer implements PeerAnswer {
         return entry(of, length, body, of.field("age"));
     }
 
-    /** RFC 9111 §4.2.3: between caches as between a cache and a backend. */
+    /** RFC 9111 §4.2.3 also applies between peers. */
     private Stored entry(StoredHead of, long length, StoredBody body, String ageField) {
         long age = Freshness.initialAge(
                 Freshness.ageValue(ageField), of.times().date(), of.nowSeconds() - arrivedAfter, of.nowSeconds());
@@ -192,7 +192,7 @@ final class Transfer implements PeerAnswer {
         return !over;
     }
 
-    /** Whether the other node still says anything at all. */
+    /** Probes whether the peer is still alive. */
     private final class Alive implements PeerAnswer {
         @Override
         public void onHead(ParsedResponse anything) {
@@ -230,7 +230,7 @@ final class Transfer implements PeerAnswer {
         }
     }
 
-    /** No more comes. */
+    /** Aborts the body. */
     private void cut() {
         if (!over) {
             over = true;
@@ -238,7 +238,7 @@ final class Transfer implements PeerAnswer {
         }
     }
 
-    /** Who had a part finds nothing of it under way when it is told that no more comes. */
+    /** Retires the fetch first, so that interrupted readers do not rejoin it. */
     private void end() {
         store.retire(flight);
         filling.end();

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** The answers of one URL differ by some fields of requests (RFC 9111 §4.1); so many lie beside each other at most. Thread-safe. */
+/** The Vary index of one URL (RFC 9111 §4.1), with a limit on its variants. Thread-safe. */
 final class Variants implements Held {
-    /** Clients choose what they send: more would be room that one URL takes from the others. */
+    /** Clients control header values, so one URL could otherwise crowd out the rest. */
     static final int MAX = 256;
 
-    /** So many of what the policy tells apart (consumers, say) are counted for themselves; with more, counting begins anew. */
+    /** Limit on separately tracked discriminators, such as consumers. Beyond it, tracking restarts. */
     private static final int MAX_COUNTED = 1024;
 
     private final long generation;
@@ -22,7 +22,7 @@ final class Variants implements Held {
     private final Map<Long, Latest> latest = new HashMap<>();
 
     /**
-     * @param generation answers of an earlier one are not found any more
+     * @param generation hides the responses of earlier generations
      * @param names in a fixed order
      */
     Variants(long generation, List<FieldName> names) {
@@ -38,12 +38,12 @@ final class Variants implements Held {
         return names;
     }
 
-    /** Where the answer to this request is. */
+    /** The key of the variant for this request. */
     String key(String primary, String discriminator, RequestHead head) {
         return primary + '\n' + generation + '\n' + discriminator + values(names, head);
     }
 
-    /** An answer will lie under this key; answers the hash of the oldest one if that has to make room. */
+    /** Registers a variant. Returns the hash of the oldest one if that must be evicted. */
     synchronized OptionalLong admit(String discriminator, String key) {
         if (latest.size() > MAX_COUNTED) {
             latest.clear();
@@ -54,7 +54,7 @@ final class Variants implements Held {
                         .add(Slot.hash(key));
     }
 
-    /** Hashes of keys in a ring. Keys themselves may be as long as heads of requests, and outlive their answers here. */
+    /** A ring of key hashes. Keys can be as long as request heads and would outlive their responses here. */
     private static final class Latest {
         private long[] hashes = new long[4];
         private int count;
@@ -78,7 +78,7 @@ final class Variants implements Held {
         }
     }
 
-    /** What the request says in these fields, as far as that makes a difference. */
+    /** The request's normalized values of these headers. */
     static String values(List<FieldName> names, RequestHead head) {
         StringBuilder values = new StringBuilder();
         for (FieldName name : names) {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what a request asks for, and whether it may. Thread-safe: computes only. */
+/** Resolves a request's operations and checks them against the limits. Thread-safe, without I/O. */
 final class Examination {
     private final Queries queries;
     private final PersistedQueries persisted;
@@ -33,10 +33,10 @@ final class Examination {
     }
 
     /**
-     * What was found.
+     * The result of a check.
      *
-     * @param operations that are asked for; those that only the backend knows are not among them
-     * @param texts for each of the requests: what the backend is to get as its query; null: what the request says
+     * @param operations the requested operations, except those only the backend can resolve
+     * @param texts per request, the query to send to the backend; null keeps the original
      */
     record Found(List<Operation> operations, List<@Nullable String> texts) {
         boolean replaces() {
@@ -45,9 +45,9 @@ final class Examination {
     }
 
     /**
-     * Null: a query has to be read first, which is not for a loop.
+     * Returns null if a query must first be parsed on a worker.
      *
-     * @param thorough whether it may be read
+     * @param thorough whether parsing is allowed
      */
     @Nullable
     Found examine(List<GraphqlRequest> requests, boolean thorough) throws Refused {
@@ -70,7 +70,7 @@ final class Examination {
         return new Found(asked.stream().map(Asked::operation).toList(), texts);
     }
 
-    /** The text that is known here by what the request names; null when it brings its own, or the backend may know. */
+    /** The persisted query that the request names; null if it has its own text or is left to the backend. */
     private @Nullable String known(GraphqlRequest request) throws Refused {
         String query = request.query();
         String hash = request.hash();
@@ -108,7 +108,7 @@ final class Examination {
         }
     }
 
-    /** The variables of one request. Each is looked through once, however often a query names it. */
+    /** The variables of one request. Each is scanned once, however often the query uses it. */
     static final class GivenVariables implements Items.Given {
         private static final long NOT_GIVEN = -1;
 
@@ -139,7 +139,7 @@ final class Examination {
             return Math.max(variable.number() ? number(value) : 0, within(value));
         }
 
-        /** What a backend may take for a number although it is written otherwise counts as well. */
+        /** Also counts other values that a backend may coerce to a number. */
         private static long number(JsonNode value) {
             if (value.isNumber()) {
                 return (long) Math.ceil(value.doubleValue());

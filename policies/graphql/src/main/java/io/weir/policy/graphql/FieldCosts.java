@@ -21,10 +21,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What fields cost, and how many of them their arguments ask for. Immutable.
+ * Field costs and list sizes. Immutable.
  *
- * @param own of fields by their names; others cost 1
- * @param lists names of arguments, and of members of arguments, that say how many
+ * @param own costs by field name; the default is 1
+ * @param lists the arguments and input fields that give a list size
  */
 record FieldCosts(Map<String, Integer> own, Set<String> lists) {
     private static final BigInteger MAX = BigInteger.valueOf(Long.MAX_VALUE);
@@ -52,7 +52,7 @@ record FieldCosts(Map<String, Integer> own, Set<String> lists) {
         return found.fixed == 1 && found.variables.isEmpty() ? Items.ONE : new Items(found.fixed, found.variables);
     }
 
-    /** How many items the variables' defaults ask for, by their names. */
+    /** The list sizes implied by variable defaults, by name. */
     Map<String, Long> standing(List<VariableDefinition> definitions) {
         Map<String, Long> standing = new HashMap<>();
         for (VariableDefinition definition : definitions) {
@@ -68,7 +68,7 @@ record FieldCosts(Map<String, Integer> own, Set<String> lists) {
         return standing;
     }
 
-    /** What one field's arguments say. */
+    /** The list size found in one field's arguments. */
     private final class Found {
         private final List<Variable> variables = new ArrayList<>();
         private long fixed = 1;

@@ -29,11 +29,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of GraphQL over HTTP ask for what they may, or for nothing. What is read in two ways by two readers (a name there
- * twice, a query in the body and another in the URL) is refused, else limits would hold for the one and not for the other.
+ * Enforces limits on GraphQL over HTTP. Rejects ambiguous requests (duplicate names, a query in both body and URL),
+ * because the backend might execute the one that was not checked.
  */
 public final class GraphqlFilter implements Filter {
-    /** On a loop everybody else waits meanwhile. */
+    /** Larger bodies are processed on a worker, to keep the event loop free. */
     private static final int SMALL = 16 * 1024;
 
     private static final FieldName CODING = FieldName.of("content-encoding");
@@ -108,7 +108,7 @@ public final class GraphqlFilter implements Filter {
         return examine(exchange, () -> requests(body), body.length <= SMALL);
     }
 
-    /** What a request consists of, read anew wherever it is needed: a loop lets no tree out of its hands. */
+    /** Parses the request on demand, so that no tree is shared between threads. */
     private interface Source {
         List<GraphqlRequest> read() throws Refused;
     }
@@ -185,7 +185,7 @@ public final class GraphqlFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    /** What a request's operations are called in metrics and logs: {@code query Orders}. */
+    /** Formats operation names for metrics and logs: {@code query Orders}. */
     private static final class OperationNames {
         private static final int MAX_LENGTH = 100;
         private static final String UNKNOWN = "query (unknown)";
@@ -202,7 +202,7 @@ public final class GraphqlFilter implements Filter {
         }
     }
 
-    /** The members of a request that are parameters of its query (GraphQL over HTTP, §5.3.2). Each may be there once. */
+    /** Request members sent as query parameters (GraphQL over HTTP, §5.3.2). Each may occur once. */
     private static final class QueryMembers implements GraphqlRequest.Members {
         static final List<String> NAMES = List.of("query", "operationName", "variables", "extensions", "documentId");
 

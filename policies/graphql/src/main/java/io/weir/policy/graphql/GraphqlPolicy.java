@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Bounds what requests of GraphQL ask for.
+ * Limits GraphQL requests.
  *
- * @param bodyBytes longer bodies are refused
- * @param depth fields within one another
- * @param tokens words and signs of one query
- * @param cost of all that one request asks for
- * @param fieldCosts by a field's name; what is not named costs 1
- * @param lists arguments that say how many items a field answers: what it costs, and all within it, counts so often
- * @param introspection whether {@code __schema} and {@code __type} may be asked for
- * @param batch operations in one request
+ * @param bodyBytes larger bodies are rejected
+ * @param depth maximum field nesting
+ * @param tokens maximum lexical tokens per query
+ * @param cost maximum total cost per request
+ * @param fieldCosts by field name; the default is 1
+ * @param lists list-size arguments, which multiply the cost of a field and its children
+ * @param introspection whether {@code __schema} and {@code __type} are allowed
+ * @param batch maximum operations per request
  */
 public record GraphqlPolicy(
         String name,
@@ -44,11 +44,11 @@ public record GraphqlPolicy(
     }
 
     /**
-     * Queries that are known by an id.
+     * Persisted queries.
      *
-     * @param queries a JSON object: texts of queries by their ids
-     * @param only whether others are refused
-     * @param automatic whether requests with a hash that is not known here are left to the backend
+     * @param queries a JSON object of queries by id
+     * @param only whether other queries are rejected
+     * @param automatic whether unknown hashes are forwarded to the backend
      */
     public record Persisted(JsonSource queries, boolean only, boolean automatic) {}
 }

@@ -5,11 +5,11 @@ import io.weir.protocol.http.Problem.Fault;
 import java.util.List;
 
 /**
- * What requests are refused with; each has a row in {@code docs/errors.md}. The {@code errors} of each have a {@code message},
- * as clients of GraphQL look for them.
+ * GraphQL problems, each listed in {@code docs/errors.md}. Their {@code errors} have the {@code message} that GraphQL
+ * clients expect.
  */
 final class GraphqlRefusals {
-    /** The word by which clients know that they have to send the whole query. */
+    /** Signals clients to send the full query. */
     static final String NOT_FOUND = "PersistedQueryNotFound";
 
     static final Problem REQUEST = Problem.of(400, "graphql-request", "Not a valid GraphQL request");
@@ -30,7 +30,7 @@ final class GraphqlRefusals {
         return problem.withDetail(message).withErrors(List.of(new Fault(Fault.In.MESSAGE, message, problem.title())));
     }
 
-    /** @param word what clients go by */
+    /** @param word the error code that clients match on */
     static Problem unknown(String word) {
         return UNKNOWN.withErrors(List.of(new Fault(Fault.In.MESSAGE, word, UNKNOWN.title())));
     }

@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation that a request asks for (GraphQL over HTTP, §5).
+ * One requested operation (GraphQL over HTTP, §5).
  *
- * @param query its text; null where the request names one that is known
- * @param operationName null where the query has one operation
- * @param variables null: none
- * @param id by which a persisted query is known ({@code documentId}); null: not by one
- * @param hash of the query, SHA-256 in hex ({@code extensions.persistedQuery}); null: none is given
+ * @param query null if the request names a persisted query
+ * @param operationName null if the query has one operation
+ * @param variables may be null
+ * @param id the {@code documentId} of a persisted query, or null
+ * @param hash the query's hex SHA-256 from {@code extensions.persistedQuery}, or null
  */
 record GraphqlRequest(
         @Nullable String query,
@@ -20,7 +20,7 @@ record GraphqlRequest(
         @Nullable String id,
         @Nullable String hash) {
 
-    /** @param member what has the members that a request has, as an object of JSON or otherwise */
+    /** @param member the request's members, from a JSON object or a query string */
     static GraphqlRequest of(Members member) throws Refused {
         JsonNode persisted = object(member.tree("extensions"), "extensions");
         GraphqlRequest request = new GraphqlRequest(
@@ -59,18 +59,18 @@ record GraphqlRequest(
         return hash.textValue();
     }
 
-    /** What a request consists of. */
+    /** Access to a request's members. */
     interface Members {
-        /** Null: it is not there. */
+        /** Null if absent. */
         @Nullable
         String text(String name) throws Refused;
 
-        /** Null: it is not there. */
+        /** Null if absent. */
         @Nullable
         JsonNode tree(String name) throws Refused;
     }
 
-    /** Of a body. */
+    /** Members of a JSON body. */
     record Body(ObjectNode object) implements Members {
         @Override
         public @Nullable String text(String name) throws Refused {

@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the texts of persisted queries in place of what names them: the backend need not know them. */
+/** Replaces persisted query references with their text, so that the backend needs no query store. */
 final class KnownTexts {
     private static final JsonMapper JSON = new JsonMapper();
 
     private KnownTexts() {}
 
-    /** @param texts null where a request brings its own */
+    /** @param texts null for requests that have their own text */
     static void put(FilterContext exchange, List<@Nullable String> texts) {
         byte[] body = exchange.body().bytes();
         String first = texts.get(0);
@@ -34,7 +34,7 @@ final class KnownTexts {
         }
     }
 
-    /** Strict readers have read it before. */
+    /** The body has already passed strict parsing. */
     private static byte[] body(byte[] body, List<@Nullable String> texts) {
         try {
             JsonNode root = JSON.readTree(body);
@@ -62,7 +62,7 @@ final class KnownTexts {
         }
     }
 
-    /** @param raw what would be sent now */
+    /** @param raw the current upstream query string */
     private static String query(String raw, String text) {
         List<String> pairs = new ArrayList<>();
         for (QueryParameter pair : QueryParameter.in(raw)) {
@@ -75,7 +75,7 @@ final class KnownTexts {
         return String.join("&", pairs);
     }
 
-    /** Empty: the backend is not to see it. */
+    /** Empty if the parameter is dropped. */
     private static String kept(QueryParameter pair) {
         String name = PercentEncoding.decode(pair.name(), true);
         if ("documentId".equals(name) || "query".equals(name)) {
@@ -95,7 +95,7 @@ final class KnownTexts {
         }
     }
 
-    /** RFC 3986's way: a plus may be read as one. */
+    /** Encodes as in RFC 3986, because a plus may be read literally. */
     private static String encoded(String text) {
         return PercentEncoding.encode(text, PercentEncoding.FORM);
     }

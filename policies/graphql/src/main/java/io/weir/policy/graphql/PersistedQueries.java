@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The queries that a policy knows: by their ids, and by their hashes. Immutable. */
+/** A policy's persisted queries, by id and by hash. Immutable. */
 final class PersistedQueries {
     private final Map<String, String> textById = new HashMap<>();
     private final Map<String, String> textByHash = new HashMap<>();
@@ -53,29 +53,29 @@ final class PersistedQueries {
         }
     }
 
-    /** Whether other queries are refused. */
+    /** Whether other queries are rejected. */
     boolean only() {
         return only;
     }
 
-    /** Whether hashes that are not known are left to the backend. */
+    /** Whether unknown hashes are forwarded to the backend. */
     boolean automatic() {
         return automatic;
     }
 
-    /** What was read of the text; null when it is not one of these. */
+    /** The parsed query; null if the text is not persisted. */
     @Nullable
     QueryText of(String text) {
         return byText.get(text);
     }
 
-    /** Null: there is none with that id. */
+    /** Null if the id is unknown. */
     @Nullable
     String withId(String id) {
         return textById.get(id);
     }
 
-    /** Null: there is none with that hash. */
+    /** Null if the hash is unknown. */
     @Nullable
     String withHash(String hash) {
         String named = textByHash.get(hash.toLowerCase(Locale.ROOT));

@@ -5,9 +5,9 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.protocol.http.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** The queries of one policy that were read lately: clients ask for the same few again and again. Thread-safe. */
+/** Caches a policy's parsed queries, since clients repeat the same few. Thread-safe. */
 final class Queries {
-    /** Characters of text; what is made of it has a few times that. */
+    /** Capacity in characters of query text. The parsed form is a few times larger. */
     private static final long MAX_TEXT = 4L << 20;
 
     private final QueryReader reader;
@@ -22,10 +22,10 @@ final class Queries {
         this.persisted = persisted;
     }
 
-    /** Exactly one is there. */
+    /** Exactly one component is set. */
     private record Known(@Nullable QueryText query, @Nullable Problem refused) {}
 
-    /** Null: it has to be read first. */
+    /** Null if not cached. */
     @Nullable
     QueryText known(String text) throws Refused {
         QueryText declared = persisted.of(text);
@@ -36,7 +36,7 @@ final class Queries {
         return before == null ? null : told(before);
     }
 
-    /** Takes its time: on a worker. */
+    /** Slow; call on a worker. */
     QueryText read(String text) throws Refused {
         QueryText before = known(text);
         if (before != null) {

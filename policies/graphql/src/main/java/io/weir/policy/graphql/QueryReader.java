@@ -26,12 +26,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads queries (GraphQL, October 2021, §2). Takes tens of microseconds to milliseconds: on a worker. Thread-safe. */
+/** Parses queries (GraphQL, October 2021, §2). Takes up to milliseconds, so it runs on a worker. Thread-safe. */
 final class QueryReader {
-    /** Selections within one another; the parser's stack, and ours, go by it. */
+    /** Limits nesting, which determines the stack depth of the parser and of this class. */
     private static final int RULES_DEEP = 500;
 
-    /** Likewise: fragments that name one another are gone into one by one. */
+    /** Also bounds the stack, because fragment references are followed recursively. */
     private static final int MAX_FRAGMENTS = 500;
 
     private final ParserOptions options;
@@ -81,7 +81,7 @@ final class QueryReader {
         return new Refused(GraphqlRefusals.because(GraphqlRefusals.LIMITS, why));
     }
 
-    /** One query. */
+    /** The state for one query. */
     private final class One {
         private final Map<String, Fragment> fragments = new HashMap<>();
         private final Map<String, Selection> selections = new HashMap<>();
@@ -105,7 +105,7 @@ final class QueryReader {
             return operations(definitions);
         }
 
-        /** All have to be known before any is gone into. */
+        /** All fragments must be declared before any is resolved. */
         private void declare(Map<String, FragmentDefinition> named) throws Refused {
             for (String name : named.keySet()) {
                 fragments.put(name, new Fragment(() -> selections.getOrDefault(name, Selection.NOTHING)));

@@ -4,13 +4,13 @@ import io.weir.policy.graphql.decide.Operation;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A query that has been read: its operations by their names. Immutable. */
+/** A parsed query: its operations by name. Immutable. */
 record QueryText(Map<String, Operation> operations) {
     QueryText {
         operations = Map.copyOf(operations);
     }
 
-    /** The one that a request means. */
+    /** The operation that a request selects. */
     Operation operation(@Nullable String name) throws Refused {
         if (name == null || name.isEmpty()) {
             if (operations.size() != 1) {

@@ -2,7 +2,7 @@ package io.weir.policy.graphql;
 
 import io.weir.protocol.http.Problem;
 
-/** The request is not taken. */
+/** Rejects a request with a problem. */
 final class Refused extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -17,7 +17,7 @@ final class Refused extends Exception {
         return problem;
     }
 
-    /** It is no request of GraphQL, because of this. */
+    /** For a malformed GraphQL request. */
     static Refused request(String why) {
         return new Refused(GraphqlRefusals.because(GraphqlRefusals.REQUEST, why));
     }

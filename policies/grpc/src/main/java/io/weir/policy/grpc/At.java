@@ -5,10 +5,10 @@ import io.weir.protocol.http.Problem.Fault;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in a request: a parameter, or a value in its body. Spelled only when there is something to say about it.
+ * The location of a parameter or body value. Formatted only for errors.
  *
- * @param outer null: the parameter itself, or the whole body
- * @param name of the parameter; of the member or item in {@code outer}
+ * @param outer null for a parameter or the whole body
+ * @param name the parameter, or the member or index in {@code outer}
  */
 record At(@Nullable At outer, String name) {
     /** The whole body. */
@@ -39,7 +39,7 @@ record At(@Nullable At outer, String name) {
         return outer == null ? name : outer.pointer() + '/' + JsonPointer.escaped(name);
     }
 
-    /** What comes from a request is not to make an answer long. */
+    /** Truncates, so that client input cannot inflate the error response. */
     private static String shortened(String place) {
         return place.length() <= MAX_LENGTH ? place : place.substring(0, MAX_LENGTH) + "...";
     }

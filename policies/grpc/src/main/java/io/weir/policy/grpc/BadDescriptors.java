@@ -1,6 +1,6 @@
 package io.weir.policy.grpc;
 
-/** Why a descriptor set cannot be used; the message continues the name of its file. */
+/** An unusable descriptor set. The message is meant to follow the file name. */
 final class BadDescriptors extends Exception {
     private static final long serialVersionUID = 1L;
 

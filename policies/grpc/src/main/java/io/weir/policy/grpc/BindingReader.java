@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Compiles the rules of google.api.http that the methods of services have. What a rule cannot mean is refused. One use. */
+/** Compiles the google.api.http rules of service methods and rejects invalid ones. Single use. */
 final class BindingReader {
     private static final String ALL = "*";
 
@@ -21,7 +21,7 @@ final class BindingReader {
 
     private BindingReader() {}
 
-    /** @param services full names; of their methods, those that have a rule are bound */
+    /** @param services fully qualified names; methods without a rule are skipped */
     static BindingTable<MethodBinding> read(DescriptorFiles files, List<String> services) throws BadDescriptors {
         BindingReader reader = new BindingReader();
         for (String name : services) {

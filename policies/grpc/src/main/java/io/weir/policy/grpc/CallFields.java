@@ -11,18 +11,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the fields of an answer's head, or its trailers, say about a call.
+ * The gRPC metadata in response headers or trailers.
  *
- * @param type {@code content-type}, lower case; empty: there is none
- * @param code null: it is not said how the call ended
- * @param details a {@code google.rpc.Status}; empty: there is none
- * @param status lines about how the call ended, each with CR LF, names in lower case
- * @param others lines of all other fields that go beyond this hop
+ * @param type the lower-case {@code content-type}; empty if absent
+ * @param code null if there is no status
+ * @param details a {@code google.rpc.Status}; empty if absent
+ * @param status the status header lines, with CRLF and lower-case names
+ * @param others all other end-to-end header lines
  */
 record CallFields(String type, @Nullable GrpcCode code, String message, byte[] details, String status, String others) {
     private static final byte[] NOTHING = {};
 
-    /** Whether this answers a call of gRPC. */
+    /** Whether this is a gRPC response. */
     boolean isGrpc() {
         return type.equals("application/grpc")
                 || type.startsWith("application/grpc+")
@@ -45,7 +45,7 @@ record CallFields(String type, @Nullable GrpcCode code, String message, byte[] d
         return reading.fields();
     }
 
-    /** Of lines, each with CR LF. */
+    /** Parses CRLF-terminated lines. */
     static CallFields of(byte[] trailers) {
         Reading reading = new Reading();
         int start = 0;
@@ -85,7 +85,7 @@ record CallFields(String type, @Nullable GrpcCode code, String message, byte[] d
                 }
                 case "grpc-message" -> message = GrpcMessage.decode(value);
                 case "grpc-status-details-bin" -> details = decoded(value);
-                // What the gateway's side of the call is encoded with is nothing to the client.
+                // The upstream call's encoding is irrelevant to the client.
                 case "grpc-encoding", "grpc-accept-encoding", "content-encoding", "trailer" -> {}
                 default -> others.append(name).append(": ").append(value).append("\r\n");
             }
@@ -94,7 +94,7 @@ record CallFields(String type, @Nullable GrpcCode code, String message, byte[] d
             }
         }
 
-        /** With padding or without (PROTOCOL-HTTP2); what is neither is no details. */
+        /** Padding is optional (PROTOCOL-HTTP2). Invalid Base64 yields no details. */
         private static byte[] decoded(String value) {
             try {
                 return Base64.getDecoder().decode(value);

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 
-/** How a call that failed is told in HTTP: {@code application/problem+json} with the code and its details. Immutable. */
+/** A failed gRPC call as {@code application/problem+json}, with its code and details. Immutable. */
 final class CallProblem {
     static final String CONTENT_TYPE = "application/problem+json";
 
@@ -34,7 +34,7 @@ final class CallProblem {
         this.requestId = requestId;
     }
 
-    /** @param fields those that end a call */
+    /** @param fields the metadata that ended the call */
     static CallProblem of(CallFields fields, GrpcCode code, MessageWriter messages, String requestId) {
         return new CallProblem(messages, code, fields.message(), details(fields.details()), requestId);
     }
@@ -51,7 +51,7 @@ final class CallProblem {
         return code.httpStatus();
     }
 
-    /** Seconds after which the backend would like to see the call again; 0: it does not say. */
+    /** The retry delay requested by the backend; 0 if none. */
     long retryAfterSeconds() {
         for (Any detail : details) {
             if (detail.getTypeUrl().endsWith(RETRY_INFO)) {
@@ -94,7 +94,7 @@ final class CallProblem {
         out.writeEndObject();
     }
 
-    /** What is not known here is told as it came. */
+    /** Details of unknown types are passed on undecoded. */
     private byte[] detail(Any detail) throws NoJson {
         try {
             return messages.json(detail);
@@ -110,7 +110,7 @@ final class CallProblem {
         }
     }
 
-    /** One of the gateway's own, in the same form. */
+    /** Formats one of the gateway's own problems the same way. */
     static byte[] json(Problem problem, String requestId) {
         try {
             return MessageWriter.json(out -> {

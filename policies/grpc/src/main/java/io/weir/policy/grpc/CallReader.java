@@ -15,7 +15,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads a request of HTTP as the message that it is for a method: body, then path, then query. Immutable. */
+/** Builds a method's input message from an HTTP request: body, then path, then query. Immutable. */
 final class CallReader {
     private final MessageReader messages;
 
@@ -23,10 +23,8 @@ final class CallReader {
         this.messages = messages;
     }
 
-    /** What a request's body is. */
     sealed interface Body {}
 
-    /** Of bodies that are none. */
     enum NoBody implements Body {
         NONE
     }
@@ -37,8 +35,8 @@ final class CallReader {
     record Raw(String contentType, byte[] bytes) implements Body {}
 
     /**
-     * @param query as it was sent
-     * @throws Mismatch with the place of what does not fit
+     * @param query the raw query
+     * @throws Mismatch with the location of the invalid value
      */
     Message read(Found<MethodBinding> found, String query, Body body) throws Mismatch {
         MethodBinding binding = found.value();
@@ -77,13 +75,13 @@ final class CallReader {
                 .build();
     }
 
-    /** What the path says goes before what the body says. */
+    /** Path variables override the body. */
     private static void variable(DynamicMessage.Builder message, Found<MethodBinding> found, int index)
             throws Mismatch {
         PathTemplate.Variable variable = found.template().variables().get(index);
         At at = At.parameter("path", variable.field());
         String sent = found.variable(index);
-        // Slashes that were encoded are not between segments, and have to be told from those that are.
+        // Encoded slashes must stay distinguishable from segment separators.
         String kept = variable.spansSegments() ? sent.replace("%2F", "%252F").replace("%2f", "%252f") : sent;
         String text = decoded(kept, at, false);
         FieldPath path = found.value().variables().get(index);

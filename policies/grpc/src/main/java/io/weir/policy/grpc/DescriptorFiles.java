@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /** The files of a descriptor set, with everything that they refer to. Immutable once read. */
 final class DescriptorFiles {
     /**
-     * Known here, whatever a set says of them: {@code protoc} leaves them out without {@code --include_imports}, and code
-     * counts on the fields that they have.
+     * Built-in files that override the set's own: {@code protoc} omits them without {@code --include_imports}, and the
+     * code relies on their fields.
      */
     private static final List<FileDescriptor> KNOWN = List.of(
             AnyProto.getDescriptor(),
@@ -133,7 +133,7 @@ final class DescriptorFiles {
                 .toList();
     }
 
-    /** All types of messages, also those within others. */
+    /** All message types, including nested ones. */
     TypeTable types() {
         Map<String, Descriptor> types = new HashMap<>();
         built.values().forEach(file -> file.getMessageTypes().forEach(type -> collect(type, types)));
@@ -145,7 +145,7 @@ final class DescriptorFiles {
         type.getNestedTypes().forEach(nested -> collect(nested, types));
     }
 
-    /** Types that every set has: those of errors' details, say. */
+    /** The built-in types, such as error details. */
     static TypeTable knownTypes() {
         return new DescriptorFiles().types();
     }

@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds fields by their names in JSON or their own; Protobuf itself would look through all fields of a type for the former.
- * Thread-safe.
- */
+/** Indexes fields by JSON name and proto name; Protobuf would need a linear scan for the former. Thread-safe. */
 final class FieldNames {
     private final Map<Descriptor, Map<String, FieldDescriptor>> types = new ConcurrentHashMap<>();
 
@@ -20,7 +17,7 @@ final class FieldNames {
         return types.computeIfAbsent(type, FieldNames::names).get(name);
     }
 
-    /** One field's own name goes before what another is called in JSON. */
+    /** A proto name takes precedence over another field's JSON name. */
     private static Map<String, FieldDescriptor> names(Descriptor type) {
         Map<String, FieldDescriptor> names = new HashMap<>();
         type.getFields().forEach(field -> names.put(field.getJsonName(), field));

@@ -9,16 +9,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field, or one of a message in a field, and so on.
+ * A path to a possibly nested field.
  *
- * @param fields at least one; all but the last are single messages
+ * @param fields at least one; all but the last are singular messages
  */
 record FieldPath(List<FieldDescriptor> fields) {
     FieldPath {
         fields = List.copyOf(fields);
     }
 
-    /** By names between dots, as in JSON or their own; null when there is no such field. */
+    /** Resolves a dotted path of JSON or proto names; null if there is no such field. */
     static @Nullable FieldPath find(FieldNames known, Descriptor type, String path) {
         List<FieldDescriptor> fields = new ArrayList<>();
         Descriptor at = type;
@@ -44,7 +44,7 @@ record FieldPath(List<FieldDescriptor> fields) {
         return fields.size() >= length && fields.subList(0, length).equals(other.fields);
     }
 
-    /** Sets it, or adds to it where it is repeated. */
+    /** Sets the field, or appends to it if it is repeated. */
     void put(Message.Builder message, Object value, At at) throws Mismatch {
         Message.Builder inner = message;
         for (FieldDescriptor field : fields.subList(0, fields.size() - 1)) {
@@ -60,7 +60,7 @@ record FieldPath(List<FieldDescriptor> fields) {
         }
     }
 
-    /** Another one of those that exclude each other is set. */
+    /** Throws if another field of the same oneof is set. */
     private static void excludes(Message.Builder message, FieldDescriptor field, At at) throws Mismatch {
         OneofDescriptor oneOf = field.getRealContainingOneof();
         if (oneOf != null && message.hasOneof(oneOf) && !message.hasField(field)) {

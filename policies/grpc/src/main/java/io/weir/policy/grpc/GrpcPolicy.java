@@ -3,17 +3,17 @@ package io.weir.policy.grpc;
 import io.weir.config.model.Policy;
 import java.util.List;
 
-/** A policy that lets clients call backends of gRPC which do not speak it themselves. */
+/** A policy that lets non-gRPC clients call gRPC backends. */
 public sealed interface GrpcPolicy extends Policy {
     int MESSAGE_BYTES = 4 * 1024 * 1024;
 
     /**
-     * JSON over HTTP by google.api.http.
+     * JSON transcoding as defined by google.api.http.
      *
-     * @param descriptors {@code file:PATH} of a {@code google.protobuf.FileDescriptorSet}, on each node
-     * @param services full names, at least one
-     * @param ignoresUnknown members of JSON and parameters that no field has are skipped; otherwise they are refused
-     * @param messageBytes of one message, and of a request's body
+     * @param descriptors {@code file:PATH} of a {@code google.protobuf.FileDescriptorSet} on each node
+     * @param services fully qualified names, at least one
+     * @param ignoresUnknown skips unknown JSON members and parameters instead of rejecting them
+     * @param messageBytes size limit of a message and of a request body
      */
     record Transcode(String name, String descriptors, List<String> services, boolean ignoresUnknown, int messageBytes)
             implements GrpcPolicy {
@@ -23,9 +23,9 @@ public sealed interface GrpcPolicy extends Policy {
     }
 
     /**
-     * gRPC-Web, binary and as text.
+     * gRPC-Web, binary and text.
      *
-     * @param messageBytes of a request's body that comes as text
+     * @param messageBytes size limit of a text-encoded request body
      */
     record Web(String name, int messageBytes) implements GrpcPolicy {}
 }

@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import io.weir.protocol.http.Problem;
 
-/** What requests are refused with; each has a row in {@code docs/errors.md}. */
+/** Transcoding and gRPC-Web problems, each listed in {@code docs/errors.md}. */
 final class GrpcRefusals {
     static final Problem NO_PATH = Problem.of(404, "no-operation", "No matching operation");
     static final Problem NO_METHOD = Problem.of(405, "method-not-allowed", "Method not allowed");

@@ -16,11 +16,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a call as JSON: one message as a whole, a stream of them one by one, an error as a problem. The head waits
- * until it is known whether there is a message, so that an error is told by its status.
+ * Translates a gRPC response to JSON: a unary message whole, a stream message by message, an error as a problem. The
+ * head is delayed until a message or status arrives, so that errors get an HTTP status.
  */
 final class JsonAnswer implements AnswerTranslation {
-    /** On a loop everybody else waits meanwhile: such a message takes a millisecond. Those of streams are not put off. */
+    /** Takes about a millisecond on the loop. Larger unary messages go to a worker; streamed ones never do. */
     private static final int SMALL = 32 * 1024;
 
     private static final int OK = 200;
@@ -104,7 +104,7 @@ final class JsonAnswer implements AnswerTranslation {
         }
     }
 
-    /** False: that was it. */
+    /** Returns false if the response has ended. */
     private boolean message(Answer to) throws InvalidProtocolBufferException, NoJson {
         if (frames.flags() != 0) {
             bad("A message is compressed, which was not requested", to);
@@ -196,7 +196,7 @@ final class JsonAnswer implements AnswerTranslation {
         }
     }
 
-    /** What is to be told, computed by whoever has the time. */
+    /** A prepared response, computed on the loop or a worker. */
     private interface Telling {
         void tell(Answer to);
     }

@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import java.nio.charset.StandardCharsets;
 
-/** How several messages follow each other. */
+/** The framing of streamed JSON messages. */
 enum JsonForm {
     /** One on each line. */
     LINES("application/x-ndjson", "", "\n", "{\"@error\":", "}\n"),
@@ -31,7 +31,7 @@ enum JsonForm {
         return joined(before, json, after);
     }
 
-    /** The last one, where the call failed after it had begun. No name of a field begins with {@code @}. */
+    /** The final item of a stream that failed midway. No field name starts with {@code @}. */
     byte[] error(byte[] json) {
         return joined(beforeError, json, afterError);
     }

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code google.protobuf.FieldMask} as a text: its paths in lower camel case, between commas. */
+/** The text form of {@code google.protobuf.FieldMask}: comma-separated paths in lower camel case. */
 final class MaskText {
     private MaskText() {}
 
-    /** Null when a path could not be written that way again. */
+    /** Null if a path would not survive a round trip. */
     static @Nullable List<String> paths(String text) {
         List<String> paths = new ArrayList<>();
         for (String path : text.isEmpty() ? new String[0] : text.split(",", -1)) {
@@ -29,7 +29,7 @@ final class MaskText {
         return paths;
     }
 
-    /** Null when a path would be read as another one. */
+    /** Null if a path would not survive a round trip. */
     static @Nullable String text(List<String> paths) {
         StringBuilder text = new StringBuilder();
         for (String path : paths) {

@@ -5,7 +5,7 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.AcceptField;
 import io.weir.protocol.http.value.MediaType;
 
-/** What a request says of media types, as far as calls go by it. Allocates. */
+/** Reads the media type headers that matter for gRPC calls. Allocates. */
 final class MediaChoice {
     static final FieldName CONTENT_TYPE = FieldName.of("content-type");
     static final FieldName ACCEPT = FieldName.of("accept");
@@ -20,12 +20,12 @@ final class MediaChoice {
         return type == null ? "" : MediaType.essence(type);
     }
 
-    /** A call of gRPC, or of what is like it. */
+    /** Whether the type is gRPC or a variant of it. */
     static boolean isGrpc(String contentType) {
         return contentType.startsWith(GRPC);
     }
 
-    /** Whether {@code Accept} names a type that begins so, and not with a weight of nothing. */
+    /** Whether {@code Accept} lists a type with this prefix and a non-zero weight. */
     static boolean accepts(RequestHead head, String begin) {
         String accept = head.joined(ACCEPT, ",");
         return accept != null && AcceptField.names(accept, begin);

@@ -8,14 +8,14 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import java.util.Map;
 
-/** Reads JSON into messages (the JSON mapping of Protobuf), to the letter. Immutable; as deep as the JSON is. */
+/** Strictly parses JSON into messages (Protobuf JSON mapping). Recurses to the depth of the JSON. Immutable. */
 final class MessageReader {
 
     private final WellKnownReader wellKnown;
     private final FieldNames names = new FieldNames();
     private final boolean ignoresUnknown;
 
-    /** @param ignoresUnknown members that no field has are skipped; otherwise they are a mistake */
+    /** @param ignoresUnknown skips unknown members instead of rejecting them */
     MessageReader(TypeTable types, boolean ignoresUnknown) {
         this.wellKnown = new WellKnownReader(this, types);
         this.ignoresUnknown = ignoresUnknown;
@@ -40,7 +40,7 @@ final class MessageReader {
         return message.buildPartial();
     }
 
-    /** @param except a member that is no field; empty: none */
+    /** @param except a member to skip; empty for none */
     void members(Message.Builder message, JsonNode json, At at, String except) throws Mismatch {
         if (!json.isObject()) {
             throw new Mismatch(at, "is not an object");
@@ -62,14 +62,14 @@ final class MessageReader {
         }
     }
 
-    /** Whether its own name or that in JSON counts, others may see differently. */
+    /** Rejects a field given under both its names, which parsers resolve differently. */
     private static void once(FieldDescriptor field, String name, JsonNode json, At at) throws Mismatch {
         if (!name.equals(field.getJsonName()) && json.has(field.getJsonName())) {
             throw new Mismatch(at, "appears twice, also as " + field.getJsonName());
         }
     }
 
-    /** One alone of those that exclude each other. */
+    /** Allows only one field of a oneof. */
     void set(Message.Builder message, FieldDescriptor field, JsonNode json, At at) throws Mismatch {
         if (json.isNull() && !takesNull(field)) {
             return;
@@ -129,7 +129,7 @@ final class MessageReader {
         }
     }
 
-    /** One value of the field, be it repeated or not. */
+    /** Parses a single value or one element of a repeated field. */
     Object value(FieldDescriptor field, JsonNode json, At at) throws Mismatch {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             if (json.isNull() && WellKnown.of(field.getMessageType()) != WellKnown.VALUE) {

@@ -13,14 +13,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Writes messages as JSON (the JSON mapping of Protobuf): names in lower camel case, constants by name, what has its default
- * is left out. Immutable.
- */
+/** Writes messages as JSON (Protobuf JSON mapping): lower camel case names, enums by name, defaults omitted. Immutable. */
 final class MessageWriter {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    /** Up to these every whole number is one of 64 bits, of 32 bits. */
+    /** The limits up to which double and float represent every integer. */
     private static final double EXACT = 1L << 53;
 
     private static final double EXACT_SINGLE = 1 << 24;
@@ -31,7 +28,7 @@ final class MessageWriter {
         wellKnown = new WellKnownWriter(this, types);
     }
 
-    /** A message that JSON has no form for. Expected, so it carries no stack trace. */
+    /** A message has no JSON representation. Expected, so it carries no stack trace. */
     static final class NoJson extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -51,9 +48,9 @@ final class MessageWriter {
     }
 
     /**
-     * One field of it; what is not set as its default.
+     * Writes one field, or its default if unset.
      *
-     * @throws NoJson when a value has no form in JSON
+     * @throws NoJson if a value has no JSON representation
      */
     byte[] json(Message message, FieldDescriptor field) throws NoJson {
         return json(out -> {
@@ -152,7 +149,7 @@ final class MessageWriter {
         }
     }
 
-    /** Whole numbers without a fraction, as everybody else writes them. */
+    /** Writes whole numbers without a fraction, as other implementations do. */
     private static void real(JsonGenerator out, Number number) throws IOException {
         double value = number.doubleValue();
         double exact = number instanceof Float ? EXACT_SINGLE : EXACT;
@@ -176,7 +173,7 @@ final class MessageWriter {
         if (value.getType().getFullName().equals(Scalars.NULL_VALUE)) {
             out.writeNull();
         } else if (value.getIndex() < 0) {
-            out.writeNumber(value.getNumber()); // one that this descriptor does not know
+            out.writeNumber(value.getNumber()); // a value missing from the descriptor
         } else {
             out.writeString(value.getName());
         }

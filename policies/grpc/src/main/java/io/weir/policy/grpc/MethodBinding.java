@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How requests of HTTP are calls of a method: one rule of google.api.http, compiled. Immutable.
+ * A compiled google.api.http rule. Immutable.
  *
- * @param variables fields that the path has, in the order of its template
- * @param bodyIsAll the body is the whole message, and only that and the path are looked at
- * @param body the field that the body is
- * @param answer the field of the answer that is told; empty: all of it
+ * @param variables the fields bound by the path, in template order
+ * @param bodyIsAll the body is the whole message, and the query is ignored
+ * @param body the field bound to the body
+ * @param answer the response field to return; empty for the whole message
  */
 record MethodBinding(
         MethodDescriptor method,
@@ -25,7 +25,7 @@ record MethodBinding(
         variables = List.copyOf(variables);
     }
 
-    /** The path that gRPC has for the method. */
+    /** The method's gRPC path. */
     String target() {
         return '/' + method.getService().getFullName() + '/' + method.getName();
     }
@@ -34,12 +34,12 @@ record MethodBinding(
         return bodyIsAll || body.isPresent();
     }
 
-    /** The body is no JSON but whatever it says. */
+    /** Whether the request body is a {@code google.api.HttpBody} rather than JSON. */
     boolean takesRaw() {
         return bodyIsAll && method.getInputType().getFullName().equals(RAW) || body.isPresent() && isRaw(body.get());
     }
 
-    /** The answer is no JSON but whatever it says. */
+    /** Whether the response is a {@code google.api.HttpBody} rather than JSON. */
     boolean answersRaw() {
         return answer.isPresent()
                 ? isRaw(answer.get())

@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import io.weir.protocol.http.Problem.Fault;
 
-/** What a client sent is no value of the field where it stands. Expected, so it carries no stack trace. */
+/** A client value is invalid for its field. Expected, so it carries no stack trace. */
 final class Mismatch extends Exception {
     private static final long serialVersionUID = 1L;
 

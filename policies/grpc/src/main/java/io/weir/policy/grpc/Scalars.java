@@ -12,7 +12,7 @@ import java.math.BigInteger;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Reads values that are no messages, as the JSON mapping of Protobuf has them. */
+/** Parses scalar values according to the Protobuf JSON mapping. */
 final class Scalars {
     private static final BigInteger INT_LEAST = BigInteger.valueOf(Integer.MIN_VALUE);
     private static final BigInteger INT_MOST = BigInteger.valueOf(Integer.MAX_VALUE);
@@ -20,7 +20,7 @@ final class Scalars {
     private static final BigInteger LONG_LEAST = BigInteger.valueOf(Long.MIN_VALUE);
     private static final BigInteger LONG_MOST = BigInteger.valueOf(Long.MAX_VALUE);
     private static final BigInteger ULONG_MOST = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
-    /** Has one value, although it is open. */
+    /** Has a single value, although it is an open enum. */
     static final String NULL_VALUE = "google.protobuf.NullValue";
 
     private static final String NOT_A_NUMBER = "NaN";
@@ -29,7 +29,7 @@ final class Scalars {
 
     private Scalars() {}
 
-    /** As a message of that field has it. */
+    /** Converts to the field's Java representation. */
     static Object ofJson(FieldDescriptor field, JsonNode json, At at) throws Mismatch {
         return switch (field.getJavaType()) {
             case INT -> integer(field, json, at);
@@ -44,7 +44,7 @@ final class Scalars {
         };
     }
 
-    /** Of a parameter, where everything is text. */
+    /** Converts the text of a parameter. */
     static Object ofText(FieldDescriptor field, String text, At at) throws Mismatch {
         if (field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN) {
             boolean yes = text.equals("true");
@@ -120,7 +120,7 @@ final class Scalars {
         return json.booleanValue();
     }
 
-    /** What is no Unicode (half of a surrogate pair) could not be told to the backend. */
+    /** Rejects lone surrogates, which cannot be encoded for the backend. */
     static String text(JsonNode json, At at) throws Mismatch {
         if (!json.isTextual() || !isWhole(json.textValue())) {
             throw new Mismatch(at, "is not a string");
@@ -156,7 +156,7 @@ final class Scalars {
         }
     }
 
-    /** By its name or number; open ones (proto3) take any number. */
+    /** Parses an enum by name or number. Open (proto3) enums accept any number. */
     private static Object constant(EnumDescriptor type, JsonNode json, At at) throws Mismatch {
         if (json.isTextual()) {
             EnumValueDescriptor named = type.findValueByName(json.textValue());
@@ -177,7 +177,7 @@ final class Scalars {
         return numbered;
     }
 
-    /** How a number that need not be one is spelled; null for those that are. */
+    /** The text for NaN and infinities; null for finite numbers. */
     static @Nullable String special(double value) {
         if (Double.isNaN(value)) {
             return NOT_A_NUMBER;
@@ -185,14 +185,14 @@ final class Scalars {
         return Double.isFinite(value) ? null : value > 0 ? INFINITE : MINUS_INFINITE;
     }
 
-    /** Numbers as JSON and parameters have them. Bounded: what {@code 1e999999999} is would take minutes to write down. */
+    /** Parses numbers in JSON and parameters. Bounded, because expanding {@code 1e999999999} would take minutes. */
     private static final class NumberText {
         private static final int MAX_LENGTH = 100;
         private static final int MAX_EXPONENT_LENGTH = 4;
 
         private NumberText() {}
 
-        /** A number, or a text that is one; null for everything else. */
+        /** A number or numeric string; otherwise null. */
         static @Nullable BigDecimal of(JsonNode json) {
             if (json.isNumber()) {
                 return json.decimalValue();

@@ -8,7 +8,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
 
-/** {@code google.protobuf.Timestamp} and {@code Duration} as texts. */
+/** The text forms of {@code google.protobuf.Timestamp} and {@code Duration}. */
 final class TimeText {
     /** 0001-01-01T00:00:00Z and 9999-12-31T23:59:59Z. */
     private static final long FIRST_SECOND = -62_135_596_800L;
@@ -21,7 +21,7 @@ final class TimeText {
 
     private TimeText() {}
 
-    /** Seconds and what is left over in nanoseconds; those of a duration have one sign. */
+    /** Seconds and nanoseconds, which have the same sign in a duration. */
     record Moment(long seconds, int nanos) {
         boolean isTimestamp() {
             return seconds >= FIRST_SECOND && seconds <= LAST_SECOND && nanos >= 0 && nanos < SECOND_NANOS;
@@ -33,9 +33,9 @@ final class TimeText {
         }
     }
 
-    /** By RFC 3339, with any offset; null when it is none. */
+    /** Parses RFC 3339 with any offset; null if invalid. */
     static @Nullable Moment timestamp(String text) {
-        // java.time takes a time without seconds, which RFC 3339 has not.
+        // java.time accepts a time without seconds; RFC 3339 does not.
         if (text.length() <= DATE_AND_TIME || text.charAt(DATE_AND_TIME - 3) != ':') {
             return null;
         }
@@ -55,7 +55,7 @@ final class TimeText {
         return time + fraction(moment.nanos()) + 'Z';
     }
 
-    /** {@code -1.5s}; null when it is none. */
+    /** Parses e.g. {@code -1.5s}; null if invalid. */
     static @Nullable Moment duration(String text) {
         boolean minus = text.startsWith("-");
         int start = minus ? 1 : 0;

@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Transcode: JSON over HTTP becomes a call of gRPC, its answer JSON again. What is gRPC already goes on as it is. */
+/** Transcodes JSON over HTTP to gRPC and back. Native gRPC requests pass through. */
 public final class TranscodeFilter implements Filter {
-    /** On a loop everybody else waits meanwhile; such a body is read within 200 µs. */
+    /** Parsed within 200 µs on the loop; larger bodies go to a worker. */
     private static final int SMALL = 4 * 1024;
 
     private static final int MAX_DESCRIPTORS = 16 * 1024 * 1024;
@@ -188,10 +188,7 @@ public final class TranscodeFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    /**
-     * What one policy {@code transcode} knows: which method a request is for, its message in a frame, its answer as JSON. Pure;
-     * immutable.
-     */
+    /** The logic of one {@code transcode} policy: method lookup, request framing and response translation. Pure, immutable. */
     private static final class Transcoder {
         private static final int MAX_DEEP = 100;
         private static final int MAX_NAME_LENGTH = 1_000;
@@ -221,24 +218,24 @@ public final class TranscodeFilter implements Filter {
                     policy.messageBytes());
         }
 
-        /** Bytes that a message, or a request's body, may have. */
+        /** The size limit of a message or request body. */
         int mostBytes() {
             return mostBytes;
         }
 
-        /** @param path in its normal form */
+        /** @param path normalized */
         Lookup<MethodBinding> find(String method, String path) {
             return bindings.find(method, path);
         }
 
-        /** What a request comes to: exactly one is there. */
+        /** Exactly one component is set. */
         record Result(byte @Nullable [] frame, @Nullable Problem refused) {}
 
         /**
-         * The message of a request, in its frame.
+         * Builds the framed request message.
          *
-         * @param body empty: there is none
-         * @param contentType of the body; for bodies that are no JSON
+         * @param body empty if there is none
+         * @param contentType used for non-JSON bodies
          */
         Result call(Found<MethodBinding> found, String query, byte[] body, String contentType) {
             CallReader.Body read = CallReader.NoBody.NONE;
@@ -266,7 +263,7 @@ public final class TranscodeFilter implements Filter {
                     : GrpcRefusals.BAD_MESSAGE;
         }
 
-        /** @param workers write what is large */
+        /** @param workers serialize large messages */
         AnswerTranslation answer(MethodBinding binding, JsonForm form, String requestId, BoundedWork workers) {
             return new JsonAnswer(binding, answers, mostBytes, form, requestId, workers);
         }

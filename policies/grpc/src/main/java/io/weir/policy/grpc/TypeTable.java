@@ -12,7 +12,7 @@ final class TypeTable {
         this.types = Map.copyOf(types);
     }
 
-    /** What stands behind the last slash counts; null: no such type is known. */
+    /** Looks up the name after the last slash; null if unknown. */
     @Nullable
     Descriptor find(String url) {
         int slash = url.lastIndexOf('/');

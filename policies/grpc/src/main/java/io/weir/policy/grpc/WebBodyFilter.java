@@ -7,11 +7,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** grpc-web, the second part: bodies that come as text are decoded. Binary ones are what gRPC has. */
+/** The second stage of {@code grpc-web}: decodes text bodies. Binary bodies are already in gRPC format. */
 public final class WebBodyFilter implements Filter {
     private final int mostBytes;
 
-    /** @param mostBytes of such a body */
+    /** @param mostBytes the size limit of a text body */
     public WebBodyFilter(int mostBytes) {
         this.mostBytes = mostBytes;
     }
@@ -37,13 +37,13 @@ public final class WebBodyFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    /** Bodies of {@code application/grpc-web-text}: pieces of Base64 one after the other, each padded or not. */
+    /** Decodes {@code application/grpc-web-text}: concatenated Base64 chunks with optional padding. */
     static final class WebText {
         private static final int QUAD = 4;
 
         private WebText() {}
 
-        /** Null when it is none. */
+        /** Null if malformed. */
         static byte @Nullable [] decode(byte[] text) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length * 3 / QUAD);
             int start = 0;
@@ -59,7 +59,7 @@ public final class WebBodyFilter implements Filter {
             return bytes.toByteArray();
         }
 
-        /** Up to the first four characters that end with padding; pieces begin anew behind them. */
+        /** A chunk ends with the first padded group of four characters. */
         private static int piece(byte[] text, int start) {
             for (int end = start + QUAD; end <= text.length; end += QUAD) {
                 if (text[end - 1] == '=') {

@@ -12,7 +12,7 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 
-/** grpc-web, the first part: knows calls that come as gRPC-Web, so that whatever is answered from here on is told that way. */
+/** The first stage of {@code grpc-web}: detects gRPC-Web calls, so that all later responses use that format. */
 public final class WebCallFilter implements Filter {
     private static final FieldName[] CLIENTS_OWN = {
         MediaChoice.CONTENT_TYPE, MediaChoice.ACCEPT, FieldName.of("accept-encoding"), FieldName.of("x-grpc-web"),
@@ -40,9 +40,8 @@ public final class WebCallFilter implements Filter {
     }
 
     /**
-     * The answer to a call in gRPC-Web (gRPC's PROTOCOL-WEB): messages as they are, trailers in a frame at the end, also where
-     * there is no message: browsers show pages few fields of a head, and no trailers. As text, each part is a whole piece of
-     * Base64.
+     * A gRPC-Web response (PROTOCOL-WEB). Messages pass through and trailers become a final frame, even without a
+     * message, because browsers expose few headers and no trailers. In text mode each part is a complete Base64 chunk.
      */
     static final class WebAnswer implements AnswerTranslation {
         private static final int OK = 200;
@@ -85,7 +84,7 @@ public final class WebCallFilter implements Filter {
             finish(status + lower(fields.others()), to);
         }
 
-        /** Names of fields are in lower case here, unlike elsewhere. */
+        /** Names in the trailer frame must be lower case. */
         private static String lower(String lines) {
             StringBuilder lower = new StringBuilder(lines);
             boolean name = true;

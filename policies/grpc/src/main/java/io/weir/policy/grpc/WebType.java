@@ -6,17 +6,17 @@ import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The media type of a call that comes as gRPC-Web.
+ * The media type of a gRPC-Web call.
  *
- * @param text in Base64
- * @param messages what messages are, {@code proto} say; empty: it is not said
+ * @param text whether it is Base64-encoded
+ * @param messages the message format, e.g. {@code proto}; empty if unspecified
  */
 record WebType(boolean text, String messages) {
     private static final String BINARY = "application/grpc-web";
     private static final String TEXT = "application/grpc-web-text";
     private static final String USUAL = "proto";
 
-    /** Null when the request is no such call. */
+    /** Null if the request is not gRPC-Web. */
     static @Nullable WebType of(RequestHead head) {
         return head.method() == Method.POST ? parse(MediaChoice.contentType(head)) : null;
     }
@@ -33,17 +33,17 @@ record WebType(boolean text, String messages) {
                 : null;
     }
 
-    /** The answer repeats it, and a comma, say, would make another type of that. */
+    /** The response echoes the name, where a character such as a comma would change the type. */
     private static boolean isName(String text) {
         return text.chars().allMatch(c -> c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '-' || c == '.');
     }
 
-    /** What the backend is told. */
+    /** The content type for the backend. */
     String grpc() {
         return messages.isEmpty() ? "application/grpc" : "application/grpc+" + messages;
     }
 
-    /** As {@code Accept} has it; else as the request itself came. */
+    /** Follows {@code Accept}, or else the request's own format. */
     GrpcWebForm answer(RequestHead head) {
         boolean asText = MediaChoice.accepts(head, TEXT) || text && !MediaChoice.accepts(head, BINARY);
         return new GrpcWebForm((asText ? TEXT : BINARY) + '+' + (messages.isEmpty() ? USUAL : messages), asText);

@@ -3,7 +3,7 @@ package io.weir.policy.grpc;
 import com.google.protobuf.Descriptors.Descriptor;
 import java.util.Map;
 
-/** Types whose JSON is not that of their fields. */
+/** Types with a special JSON mapping. */
 enum WellKnown {
     /** Every other type. */
     NONE,
@@ -14,7 +14,7 @@ enum WellKnown {
     STRUCT,
     VALUE,
     LIST_VALUE,
-    /** Of a scalar, so that it can be missing. */
+    /** Wraps a scalar to make it optional. */
     WRAPPER;
 
     private static final String PACKAGE = "google.protobuf.";
@@ -41,7 +41,7 @@ enum WellKnown {
         return name.startsWith(PACKAGE) ? BY_NAME.getOrDefault(name.substring(PACKAGE.length()), NONE) : NONE;
     }
 
-    /** Whether it is one value, and no object, so that a parameter can be it. */
+    /** Whether its JSON form is a string, so that a parameter can carry it. */
     boolean isText() {
         return this == TIMESTAMP || this == DURATION || this == FIELD_MASK;
     }

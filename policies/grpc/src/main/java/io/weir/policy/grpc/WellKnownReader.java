@@ -8,7 +8,7 @@ import com.google.protobuf.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link WellKnown} names. The numbers of fields are those of google/protobuf. */
+/** Parses the {@link WellKnown} types. Field numbers are from google/protobuf. */
 final class WellKnownReader {
     private static final String TYPE = "@type";
     private static final String VALUE = "value";
@@ -75,7 +75,7 @@ final class WellKnownReader {
         }
     }
 
-    /** {@code kind}: null 1, number 2, text 3, truth 4, object 5, list 6. */
+    /** Field numbers of {@code kind}: null 1, number 2, string 3, bool 4, struct 5, list 6. */
     private void value(Message.Builder message, JsonNode json, At at) throws Mismatch {
         int number =
                 switch (json.getNodeType()) {

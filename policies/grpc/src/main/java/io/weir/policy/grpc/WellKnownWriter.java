@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what {@link WellKnown} names. */
+/** Writes the {@link WellKnown} types. */
 final class WellKnownWriter {
-    /** An {@code Any} within an {@code Any} begins a count of its own in the parser of Protobuf. */
+    /** Protobuf's recursion limit restarts for each nested {@code Any}. */
     private static final int MAX_ANYS = 20;
 
     private final MessageWriter messages;
@@ -113,7 +113,7 @@ final class WellKnownWriter {
         out.writeEndObject();
     }
 
-    /** How many objects around this place are {@code Any}. */
+    /** The number of enclosing {@code Any} objects. */
     private static int depth(JsonGenerator out) {
         int depth = 0;
         for (var at = out.getOutputContext(); at != null; at = at.getParent()) {

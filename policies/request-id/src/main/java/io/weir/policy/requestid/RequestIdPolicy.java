@@ -3,11 +3,11 @@ package io.weir.policy.requestid;
 import io.weir.config.model.Policy;
 
 /**
- * The header that has the request's id, for the backend and for the client.
+ * The request id header sent to the backend and the client.
  *
- * @param trust a client's value is kept
+ * @param trust keeps a value sent by the client
  */
 public record RequestIdPolicy(String name, String header, boolean trust) implements Policy {
-    /** What is used without the policy. */
+    /** The default without this policy. */
     public static final String HEADER = "X-Request-Id";
 }

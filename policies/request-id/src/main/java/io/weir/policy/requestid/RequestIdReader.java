@@ -45,7 +45,7 @@ final class RequestIdReader {
         }
     }
 
-    /** Many backends cannot tell {@code _} from {@code -}. */
+    /** Many backends treat {@code _} and {@code -} as equal. */
     private static String comparable(String name) {
         return name.toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -83,7 +83,7 @@ final class RequestIdReader {
         return Stream.concat(authenticate.forward().keySet().stream(), ofServers);
     }
 
-    /** No header that has a meaning: its value would be replaced, and a client could choose it. */
+    /** Excludes headers with a defined meaning, whose value would be overwritten or chosen by the client. */
     private static Optional<String> header(String text) {
         return text.equalsIgnoreCase(RequestIdPolicy.HEADER)
                 ? Optional.of(text)

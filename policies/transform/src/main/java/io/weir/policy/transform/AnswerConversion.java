@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backend's answer in the format that its client has chosen: as a whole, so that what is wrong with it is told by a status.
- * What comes in that format already, or in none that is known, passes as it is.
+ * Converts a backend response to the client's format. Buffering lets errors be reported by status. Responses already in
+ * that format, or in an unknown one, pass through.
  */
 final class AnswerConversion implements AnswerTranslation {
     private final AnswerPlan plan;
@@ -119,7 +119,7 @@ final class AnswerConversion implements AnswerTranslation {
         }
     }
 
-    /** What is to be told, computed by whoever has the time. */
+    /** A prepared response, computed on the loop or a worker. */
     private interface Telling {
         void tell(Answer to);
     }
@@ -142,7 +142,7 @@ final class AnswerConversion implements AnswerTranslation {
         to.end();
     }
 
-    /** Of what is told as it comes. */
+    /** Callbacks for a streamed conversion. */
     private final class Side implements StreamedBody.Side<Answer> {
         @Override
         public void begin(Answer to) {
@@ -159,7 +159,7 @@ final class AnswerConversion implements AnswerTranslation {
             return TransformRefusals.ofAnswer(fault);
         }
 
-        /** Once something has been said, that something is wrong cannot be told by a status. */
+        /** Once output has started, an error can no longer change the status. */
         @Override
         public void refuse(Problem problem, boolean begun, Answer to) {
             if (begun) {

@@ -8,16 +8,16 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The head of a backend's answer, as far as a conversion goes by it.
+ * The parts of a response head that a conversion needs.
  *
- * @param type {@code Content-Type} as it is; empty: none, or more than one
- * @param coded whether the body comes in a content coding
- * @param length -1: not said
- * @param same lines of all fields that go beyond this hop, with that of the length
- * @param others those that are true of any form of the answer; a strong validator has become a weak one
+ * @param type the raw {@code Content-Type}; empty if absent or repeated
+ * @param coded whether the body has a content coding
+ * @param length -1 if unknown
+ * @param same all end-to-end header lines, including the length
+ * @param others the lines valid for any representation, with a strong validator weakened
  */
 record AnswerLines(int status, String type, boolean coded, long length, String same, String others) {
-    /** What is said of bytes that the client does not get (RFC 9110 §8, RFC 9530). */
+    /** Headers that describe the original bytes (RFC 9110 §8, RFC 9530). */
     private static final Set<String> OF_THE_BYTES = Set.of(
             "content-type",
             "content-length",

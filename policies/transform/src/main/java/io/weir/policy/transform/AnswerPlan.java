@@ -2,15 +2,15 @@ package io.weir.policy.transform;
 
 import org.jspecify.annotations.Nullable;
 
-/** What is to become of the answer to one request. */
+/** Decides how the response to one request is converted. */
 interface AnswerPlan {
-    /** For an answer with this head; null: it passes as it is. */
+    /** The conversion for this head; null passes the response through. */
     @Nullable
     Conversion conversion(AnswerLines head);
 
-    /** Whether answers of the usual kind do not pass as they are. */
+    /** Whether responses of the expected type are converted. */
     boolean converts();
 
-    /** A line for every answer, or nothing. */
+    /** The Vary line for every response; may be empty. */
     String vary();
 }

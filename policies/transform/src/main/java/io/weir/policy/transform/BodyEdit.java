@@ -3,7 +3,7 @@ package io.weir.policy.transform;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.policy.transform.format.BodyFault;
 
-/** Changes one body. On a loop or a worker, so it touches nothing of its exchange. */
+/** Edits one body. May run on a worker, so it must not access the exchange. */
 public interface BodyEdit {
     /**
      * @param tree may be changed; see {@link io.weir.policy.transform.format.Codec} for what is in it, and may be in what is answered
@@ -12,7 +12,7 @@ public interface BodyEdit {
      */
     JsonNode edit(JsonNode tree, int status) throws BodyFault;
 
-    /** Whether it may take longer than a look at each value, so that it is no work for a loop however short the body. */
+    /** Whether it may take superlinear time and must run on a worker even for small bodies. */
     default boolean takesLong() {
         return false;
     }

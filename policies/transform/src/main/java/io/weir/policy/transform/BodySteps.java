@@ -4,13 +4,13 @@ import io.weir.config.model.RewritePolicy.Statuses;
 import java.util.List;
 import java.util.Optional;
 
-/** What is done to a body of JSON, or what has become JSON, one step after the other. */
+/** Edits applied in order to a body that is JSON or was converted to JSON. */
 public record BodySteps(List<Step> steps) {
     public BodySteps {
         steps = List.copyOf(steps);
     }
 
-    /** @param when statuses of answers for which it is done; of requests empty */
+    /** @param when the response statuses it applies to; empty for requests */
     public record Step(List<Statuses> when, Edit edit) {
         public Step {
             when = List.copyOf(when);
@@ -21,9 +21,9 @@ public record BodySteps(List<Step> steps) {
     public sealed interface Edit {}
 
     /**
-     * JSON Patch (RFC 6902): all of it or nothing.
+     * An atomic JSON Patch (RFC 6902).
      *
-     * @param skipped where it cannot be done the body stays as it is; else that is an error
+     * @param skipped whether a failed patch leaves the body unchanged instead of causing an error
      */
     public record Patch(List<Operation> operations, boolean skipped) implements Edit {
         public Patch {
@@ -32,11 +32,11 @@ public record BodySteps(List<Step> steps) {
     }
 
     /**
-     * One operation of a patch.
+     * One patch operation.
      *
      * @param path a JSON Pointer (RFC 6901)
-     * @param from of {@code move} and {@code copy}
-     * @param value of {@code add}, {@code replace} and {@code test}: JSON on one line, whose texts are templates
+     * @param from for {@code move} and {@code copy}
+     * @param value for {@code add}, {@code replace} and {@code test}: single-line JSON whose strings are templates
      */
     public record Operation(Op op, String path, Optional<String> from, Optional<String> value) {}
 
@@ -50,9 +50,9 @@ public record BodySteps(List<Step> steps) {
         TEST
     }
 
-    /** JSON Merge Patch (RFC 7396): {@code json} is JSON on one line, whose texts are templates. */
+    /** JSON Merge Patch (RFC 7396). {@code json} is single-line JSON whose strings are templates. */
     public record Merge(String json) implements Edit {}
 
-    /** What an expression in JSONata makes of it. */
+    /** Replaces the body with the result of a JSONata expression. */
     public record Project(String expression) implements Edit {}
 }

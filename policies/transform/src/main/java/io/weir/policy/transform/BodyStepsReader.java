@@ -25,13 +25,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads {@code body} of a transform's request or response, and how it is written. */
+/** Reads {@code body} of a transform's request or response. */
 final class BodyStepsReader {
     private static final String STEPS = "a list of patch, merge and project";
     private static final String STEP = "a mapping such as { merge: { debug: null } }";
     private static final List<String> KINDS = List.of("patch", "merge", "project");
 
-    /** What is done with answers of which nothing is said: errors look otherwise. */
+    /** The default statuses for response steps, since error bodies have a different shape. */
     private static final List<Statuses> GOOD = List.of(new Statuses(200, 299));
 
     private BodyStepsReader() {}
@@ -79,7 +79,7 @@ final class BodyStepsReader {
         return Optional.of(new BodySteps.Merge(text(fields, "merge", tree)));
     }
 
-    /** As JSON on one line; what is wrong with templates in it is noted. */
+    /** Returns single-line JSON and reports invalid templates in it. */
     static String text(Fields fields, String field, Tree tree) {
         Mistakes mistakes = fields.mistakes();
         Path path = fields.place(field).path();
@@ -104,7 +104,7 @@ final class BodyStepsReader {
         return new BodySteps.Project(text);
     }
 
-    /** All that the templates in a policy's steps ask for. */
+    /** All variables used by the templates in a policy's steps. */
     static List<Variable> variables(Transform transform) {
         return Stream.concat(
                         transform.request().flatMap(Transform.Request::body).stream(),
@@ -127,7 +127,7 @@ final class BodyStepsReader {
                 : Stream.of();
     }
 
-    /** Reads a JSON Patch (RFC 6902), and how it is written. */
+    /** Reads a JSON Patch (RFC 6902). */
     private static final class PatchReader {
         private static final String OPERATIONS = "a list of operations such as { op: remove, path: /debug }";
         private static final String OPERATION = "an operation such as { op: remove, path: /debug }";
@@ -137,7 +137,7 @@ final class BodyStepsReader {
 
         private PatchReader() {}
 
-        /** Empty when the step is none. */
+        /** Empty if the step is not a patch. */
         static Optional<Edit> read(Fields fields) {
             boolean skipped = fields.value("on-failure", PatchReader::skips, "refuse or skip")
                     .orElse(false);
@@ -185,7 +185,7 @@ final class BodyStepsReader {
             return Terms.oneOf(Op.values(), EnumWords::of, text);
         }
 
-        /** The empty one is the whole body. */
+        /** The empty pointer selects the whole body. */
         private static Optional<String> pointer(Fields fields, String field) {
             return fields.value(
                     field,

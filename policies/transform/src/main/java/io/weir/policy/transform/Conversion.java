@@ -6,42 +6,42 @@ import io.weir.policy.transform.format.Records;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A body's way from what one side says to what the other understands. Pure but for its edits; on a loop or a worker. */
+/** Converts a body between formats. Pure apart from its edits; runs on a loop or a worker. */
 interface Conversion {
-    /** On a loop everybody else waits meanwhile: such a body takes some 200 µs. */
+    /** Takes about 200 µs on the loop; larger bodies go to a worker. */
     int SMALL = 8 * 1024;
 
-    /** Bodies up to this length are work for a loop; -1: none is. */
+    /** The largest body converted on the loop; -1 always uses a worker. */
     default int mostOnLoop() {
         return SMALL;
     }
 
     /**
-     * @param status of the answer; 0: it is a request
-     * @throws BodyFault when it cannot be read, changed or written
+     * @param status the response status; 0 for a request
+     * @throws BodyFault if decoding, editing or encoding fails
      */
     Converted convert(byte[] body, int status) throws BodyFault;
 
-    /** Of what is made of bodies that are in order. */
+    /** The content type of a successful conversion. */
     String contentType();
 
-    /** Whether it makes something of an empty body; otherwise that stays empty. */
+    /** Whether it converts an empty body, which otherwise stays empty. */
     default boolean takesNothing() {
         return false;
     }
 
-    /** How it can be done piece by piece; empty: all of the body is needed. */
+    /** The streaming mode; empty if the whole body is needed. */
     default Optional<Streaming> streaming() {
         return Optional.empty();
     }
 
     /**
-     * @param pieces what the body is cut into
-     * @param reader of one body's pieces
-     * @param toLines what they have becomes lines of JSON, otherwise items of an array
+     * @param pieces how the body is split
+     * @param reader creates the item reader for one body
+     * @param toLines writes JSON lines instead of an array
      */
     record Streaming(Records.Form pieces, Supplier<ItemReader> reader, boolean toLines) {}
 
-    /** @param status the answer's, as it is now */
+    /** @param status the resulting response status */
     record Converted(int status, String contentType, byte[] body) {}
 }

@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Steps of one side, compiled. Immutable, thread-safe. */
+/** The compiled steps for requests or responses. Immutable, thread-safe. */
 final class EditSteps {
-    /** A step that waits for the values of an exchange. */
+    /** A step not yet bound to an exchange's values. */
     private interface Waiting {
-        /** Null: without a value that is missing there is nothing to do. */
+        /** Null if a missing value leaves nothing to do. */
         @Nullable
         TreeEdit bind(FilterContext exchange);
     }
 
     private record Compiled(List<Statuses> when, Waiting edit) {}
 
-    /** With the values of one exchange. */
+    /** A step bound to one exchange's values. */
     private record Bound(List<Statuses> when, TreeEdit edit) {
         boolean holds(int status) {
             for (Statuses statuses : when) {
@@ -43,8 +43,8 @@ final class EditSteps {
     private final int deepest;
 
     /**
-     * @param most about so many characters of JSON may be made of a body
-     * @param deepest objects and arrays within one another
+     * @param most the approximate maximum result size in characters
+     * @param deepest the maximum nesting depth
      */
     EditSteps(BodySteps steps, long most, int deepest) {
         this.most = most;
@@ -128,7 +128,7 @@ final class EditSteps {
         }
     }
 
-    /** What an expression makes of a body. */
+    /** Replaces the body with an expression's result. */
     private record ProjectionEdit(Projection projection, long most, int deepest) implements TreeEdit {
         @Override
         public JsonNode edit(JsonNode tree) throws BodyFault {

@@ -10,12 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * JSON Patch (RFC 6902): all operations, or none. What is copied counts as if it came with the body, so that copies of copies
- * have an end.
- */
+/** An atomic JSON Patch (RFC 6902). Copied values count against the size limit, which bounds repeated copying. */
 final class JsonPatch implements TreeEdit {
-    /** @param value of one exchange; null where the operation has none */
+    /** @param value bound for one exchange; null if the operation has none */
     record Operation(Op op, JsonPointer path, @Nullable JsonPointer from, @Nullable JsonNode value) {}
 
     private final List<Operation> operations;
@@ -24,8 +21,8 @@ final class JsonPatch implements TreeEdit {
     private final int deepest;
 
     /**
-     * @param skipped a body for which it cannot be done stays as it is
-     * @param most about so many characters may be copied
+     * @param skipped whether a failed patch leaves the body unchanged
+     * @param most the approximate limit on copied characters
      */
     JsonPatch(List<Operation> operations, boolean skipped, long most, int deepest) {
         this.operations = List.copyOf(operations);
@@ -126,7 +123,7 @@ final class JsonPatch implements TreeEdit {
         return root;
     }
 
-    /** Of something that is there. */
+    /** The target must exist. */
     private static JsonNode replace(JsonNode root, JsonPointer path, JsonNode value) {
         if (path.isRoot()) {
             return value;

@@ -21,14 +21,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A value of JSON whose texts are templates, compiled. What is missing is left out of what holds it. Immutable. */
+/** A compiled JSON value whose strings are templates. Missing values are omitted from their container. Immutable. */
 abstract class JsonTemplate {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /** Null when it is missing as a whole. The result may be shared: it is not to be modified. */
+    /** Null if the whole value is missing. The result may be shared and must not be modified. */
     abstract @Nullable JsonNode fill(FilterContext exchange);
 
-    /** @param json as the document has it: valid, and so are its templates */
+    /** @param json validated JSON from the configuration */
     static JsonTemplate of(String json) {
         return of(JsonBody.constant(json));
     }
@@ -55,7 +55,7 @@ abstract class JsonTemplate {
         return copy;
     }
 
-    /** Trees have no other kinds of numbers. */
+    /** Normalizes to the number types that body trees use. */
     private static JsonNode number(JsonNode node) {
         return node instanceof BigIntegerNode large
                 ? DecimalNode.valueOf(new BigDecimal(large.bigIntegerValue()))

@@ -9,7 +9,7 @@ import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 
-/** Brings the bodies of requests and their conversions together: small ones on the loop, all others on the workers, a few at once. */
+/** Runs request body conversions: small ones on the loop, the rest on workers with bounded concurrency. */
 final class RequestBodies {
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
     private static final FieldName[] OF_THE_BYTES = {
@@ -22,18 +22,18 @@ final class RequestBodies {
     private final int mostBytes;
     private final BoundedWork workers;
 
-    /** @param mostBytes longer bodies are refused; of those that are converted as they come, longer items */
+    /** @param mostBytes the size limit of a body or, when streaming, of an item */
     RequestBodies(int mostBytes, BoundedWork workers) {
         this.mostBytes = mostBytes;
         this.workers = workers;
     }
 
-    /** How a filter refuses. On the loop. */
+    /** Sends a filter's error response. Called on the loop. */
     interface Refusal {
         Outcome refuse(FilterContext exchange, Problem problem);
     }
 
-    /** What a filter answers whose exchange's body is to be converted. */
+    /** Starts the conversion and returns the filter's outcome. */
     Outcome convert(FilterContext exchange, Conversion conversion, Refusal refusal) {
         Conversion.Streaming how = conversion.streaming().orElse(null);
         if (how != null) {
@@ -68,7 +68,7 @@ final class RequestBodies {
         return taken ? Outcome.WAIT : refusal.refuse(exchange, TransformRefusals.OVERLOADED);
     }
 
-    /** What is to be done on the loop, found out by whoever has the time. */
+    /** A result, computed on any thread, to apply on the loop. */
     private interface Conclusion {
         Outcome conclude();
     }
@@ -99,7 +99,7 @@ final class RequestBodies {
         }
     }
 
-    /** What a client sends item by item, on its way to a backend that wants the items in another form. */
+    /** Converts a request body item by item. */
     private static final class StreamedRequest implements RequestTranslation {
         private final StreamedBody<Request> items;
         private boolean any;
@@ -109,7 +109,7 @@ final class RequestBodies {
             items = new StreamedBody<>(how, mostBytes, workers, new Side());
         }
 
-        /** What is wrong is the client's mistake, whatever of it the backend has already. */
+        /** Faults are client errors, even if part of the body was already forwarded. */
         private static final class Side implements StreamedBody.Side<Request> {
             @Override
             public void begin(Request to) {}
@@ -136,7 +136,7 @@ final class RequestBodies {
             return items.goesOn(to);
         }
 
-        /** No body at all stays none. */
+        /** An empty body stays empty. */
         @Override
         public void onEnd(byte[] trailers, Request to) {
             if (any) {

@@ -13,7 +13,7 @@ import io.weir.protocol.http.Problem;
 import java.util.List;
 import java.util.Map;
 
-/** The four ways of a message between JSON and SOAP, for one operation. Thread-safe. */
+/** The four conversions between JSON and SOAP for one operation. Thread-safe. */
 final class SoapConversions {
     private static final String JSON = Transform.JSON;
     private static final String PROBLEM = "application/problem+json";
@@ -33,7 +33,7 @@ final class SoapConversions {
         this.json = new JsonCodec(depth);
     }
 
-    /** Of messages in SOAP. */
+    /** The SOAP content type. */
     String contentType() {
         return soap.version() == SoapVersion.V1_1
                 ? "text/xml; charset=utf-8"
@@ -53,7 +53,7 @@ final class SoapConversions {
         return body.length == 0 ? JsonNodeFactory.instance.objectNode() : json.read(body, charset);
     }
 
-    /** What a client says in JSON becomes a request of the operation. */
+    /** Converts a JSON request to SOAP. */
     Conversion toOperation(String charset, List<BodyEdit> edits) {
         return new Way(contentType()) {
             @Override
@@ -72,7 +72,7 @@ final class SoapConversions {
         };
     }
 
-    /** What a backend answers in SOAP becomes JSON, and its fault a problem. */
+    /** Converts a SOAP response to JSON, and a fault to a problem. */
     Conversion fromAnswer(String charset, List<BodyEdit> edits, String requestId) {
         return new Way(JSON) {
             @Override
@@ -103,7 +103,7 @@ final class SoapConversions {
         return new Conversion.Converted(problem.status(), PROBLEM, JsonCodec.text(tree));
     }
 
-    /** A client's request of the operation becomes JSON. */
+    /** Converts a SOAP request to JSON. */
     Conversion fromOperation(String charset, List<BodyEdit> edits) {
         return new Way(JSON) {
             @Override
@@ -122,7 +122,7 @@ final class SoapConversions {
         };
     }
 
-    /** What a backend answers in JSON becomes the operation's answer, and its error a fault. */
+    /** Converts a JSON response to SOAP, and an error to a fault. */
     Conversion toAnswer(String charset, List<BodyEdit> edits) {
         return new Way(contentType()) {
             @Override
@@ -141,7 +141,7 @@ final class SoapConversions {
         };
     }
 
-    /** Whatever an error's body is, the error is told. */
+    /** An error is reported even if its body is malformed. */
     private JsonNode error(byte[] body, String charset) {
         try {
             return tree(body, charset);
@@ -162,7 +162,7 @@ final class SoapConversions {
         return fault(status < SERVER_ERROR, "", reason, details);
     }
 
-    /** The gateway's own. */
+    /** A fault for one of the gateway's own problems. */
     Conversion.Converted fault(Problem problem) throws BodyFault {
         String detail = problem.detail().isEmpty() ? "" : ": " + problem.detail();
         String code = problem.type().equals("soap-must-understand") ? "MustUnderstand" : "";
@@ -173,13 +173,12 @@ final class SoapConversions {
     private Conversion.Converted fault(boolean sender, String code, String reason, JsonNode detail) throws BodyFault {
         boolean first = soap.version() == SoapVersion.V1_1;
         String usual = sender ? first ? "Client" : "Sender" : first ? "Server" : "Receiver";
-        // SOAP 1.1 §6.2: 500 for each; SOAP 1.2 part 2 §7.5.2.2: 400 for the sender's
+        // SOAP 1.1 §6.2: always 500. SOAP 1.2 part 2 §7.5.2.2: 400 for sender faults.
         int status = sender && !first && code.isEmpty() ? BAD_REQUEST : SERVER_ERROR;
         byte[] envelope = SoapMessage.fault(soap.version(), code.isEmpty() ? usual : code, reason, detail, form);
         return new Conversion.Converted(status, contentType(), envelope);
     }
 
-    /** One of the ways. */
     private abstract static class Way implements Conversion {
         private final String contentType;
 

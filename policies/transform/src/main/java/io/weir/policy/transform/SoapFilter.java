@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Transform, with SOAP on one side and JSON on the other: one operation. Thread-safe. */
+/** Translates one operation between SOAP and JSON. Thread-safe. */
 final class SoapFilter implements Filter {
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
     private static final FieldName ACCEPT = FieldName.of("accept");
@@ -91,7 +91,7 @@ final class SoapFilter implements Filter {
         exchange.response().decode(Long.MAX_VALUE);
     }
 
-    /** Clients of SOAP get faults, as far as it is this filter that refuses. */
+    /** SOAP clients receive this filter's rejections as faults. */
     private Outcome refuse(FilterContext exchange, Problem problem) {
         if (!clientsSpeakIt) {
             exchange.deny(problem);

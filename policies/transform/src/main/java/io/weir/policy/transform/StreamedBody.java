@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Lines or an array of JSON, or a CSV, that become an array or lines, one by one as they come: nothing but what is incomplete is held.
+ * Streams JSON lines, a JSON array or CSV into an array or lines. Buffers only the incomplete item.
  *
- * @param <T> to whom it speaks
+ * @param <T> the output sink
  */
 final class StreamedBody<T extends BodyTranslation.Body> {
     private static final byte[] END = {']'};
@@ -30,19 +30,19 @@ final class StreamedBody<T extends BodyTranslation.Body> {
     private boolean begun;
     private boolean anyItem;
 
-    /** Whose body it is. */
+    /** The behaviour that differs between requests and responses. */
     interface Side<T> {
-        /** The first of it is about to be said. */
+        /** Called before the first output. */
         void begin(T to);
 
-        /** What is told of a fault. */
+        /** Maps a fault to a problem. */
         Problem problem(BodyFault fault);
 
-        /** It cannot go on; {@code begun}: some of it has been said. */
+        /** Aborts the body. {@code begun} is true if output has started. */
         void refuse(Problem problem, boolean begun, T to);
     }
 
-    /** @param mostBytes of one text */
+    /** @param mostBytes the size limit of an item */
     StreamedBody(Conversion.Streaming how, int mostBytes, BoundedWork workers, Side<T> side) {
         this.toLines = how.toLines();
         this.records = new Records(how.pieces(), mostBytes);
@@ -55,7 +55,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
         records.add(data);
     }
 
-    /** Converts what is complete, up to a few kilobytes; true: there may be more. */
+    /** Converts up to a few kilobytes of complete items. Returns true if more may remain. */
     boolean goesOn(T to) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
         try {
@@ -80,7 +80,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
         }
     }
 
-    /** No more comes. */
+    /** Signals the end of the input. */
     void end(T to) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
         try {
@@ -149,7 +149,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
         }
     }
 
-    /** What is to be told, computed by whoever has the time. */
+    /** Prepared output, computed on the loop or a worker. */
     private interface Telling<T> {
         void tell(T to);
     }

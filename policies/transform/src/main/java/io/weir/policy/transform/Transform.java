@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Bodies change their format on the way, and what they say.
+ * Converts and edits bodies.
  *
- * @param request of what clients send; empty: it stays as it is
- * @param response of what backends answer, likewise
- * @param soap one side speaks SOAP, the other JSON; then neither {@code request} nor {@code response} names formats
- * @param form how fields of forms are read
- * @param bodyBytes longer bodies are not converted (413, 502), but those that stream
- * @param depth objects and arrays, or elements, within one another
+ * @param request empty leaves requests unchanged
+ * @param response empty leaves responses unchanged
+ * @param soap translates between SOAP and JSON; {@code request} and {@code response} then name no formats
+ * @param form how form fields are parsed
+ * @param bodyBytes larger bodies fail with 413 or 502, unless they are streamed
+ * @param depth maximum nesting of objects, arrays or elements
  */
 public record Transform(
         String name,
@@ -34,11 +34,11 @@ public record Transform(
     public static final String JSON = "application/json";
 
     /**
-     * Bodies of requests.
+     * Request bodies.
      *
-     * @param accept media types whose formats are converted; empty: none, and all pass
-     * @param to the media type that the backend receives, which clients may send, too
-     * @param body what is done to them between the formats
+     * @param accept media types to convert; empty passes all through
+     * @param to the media type sent to the backend, also accepted from clients
+     * @param body edits applied between decoding and encoding
      */
     public record Request(List<String> accept, String to, Optional<BodySteps> body) {
         public Request {
@@ -47,11 +47,11 @@ public record Transform(
     }
 
     /**
-     * Bodies of answers.
+     * Response bodies.
      *
-     * @param offer media types from which clients may choose, the best first; empty: they get what the backend answers
-     * @param from the media type that the backend is asked for
-     * @param body what is done to them between the formats
+     * @param offer media types that clients may choose, in order of preference; empty keeps the backend's
+     * @param from the media type requested from the backend
+     * @param body edits applied between decoding and encoding
      */
     public record Response(List<String> offer, String from, Optional<BodySteps> body) {
         public Response {
@@ -59,21 +59,21 @@ public record Transform(
         }
     }
 
-    /** What a text stands for where a format knows nothing else. */
+    /** How values are typed in formats that have only strings. */
     public enum Types {
-        /** A text. */
+        /** Always a string. */
         TEXT,
-        /** A number or a truth value where JSON would write them so, in up to 15 digits without exponent. */
+        /** A boolean or number if written as in JSON, with up to 15 digits and no exponent. */
         INFERRED
     }
 
     /**
-     * How XML and the tree belong together.
+     * The mapping between XML and JSON.
      *
-     * @param root the name of the root element, which is no part of the tree; empty: it is its one member
-     * @param arrays names of elements that are always items of an array
-     * @param texts names of elements that are always text
-     * @param hints attributes tell what XML has no words for; otherwise that is lost
+     * @param root the root element, which is omitted from the tree; if empty, it is the tree's only member
+     * @param arrays elements that are always array items
+     * @param texts elements that are always strings
+     * @param hints adds attributes for type information that XML would otherwise lose
      */
     public record Xml(Optional<String> root, Types types, List<String> arrays, List<String> texts, boolean hints) {
         public static final Xml DEFAULT = new Xml(Optional.empty(), Types.INFERRED, List.of(), List.of(), true);
@@ -92,13 +92,13 @@ public record Transform(
     /**
      * One operation of a SOAP service.
      *
-     * @param side who speaks SOAP
+     * @param side the side that uses SOAP
      * @param namespace of the operation's elements
-     * @param operation the name of the element that a request has in its body
-     * @param answer that of an answer
-     * @param action {@code SOAPAction}, or {@code action} of the media type
-     * @param qualified whether the elements within those are in the namespace, too
-     * @param header elements of the header, in {@code namespace}, and their texts
+     * @param operation the request's body element
+     * @param answer the response's body element
+     * @param action {@code SOAPAction}, or the media type's {@code action}
+     * @param qualified whether child elements are also in the namespace
+     * @param header SOAP header elements in {@code namespace}, with their text
      */
     public record Soap(
             SoapVersion version,
@@ -114,7 +114,7 @@ public record Transform(
         }
     }
 
-    /** By their years: 2000 and 2007. */
+    /** SOAP 1.1 (2000) and 1.2 (2007). */
     public enum SoapVersion {
         V1_1("1.1"),
         V1_2("1.2");
@@ -125,13 +125,13 @@ public record Transform(
             this.spelling = spelling;
         }
 
-        /** As documents have it. */
+        /** In configuration syntax. */
         public String spelling() {
             return spelling;
         }
     }
 
-    /** On which side of the gateway SOAP is spoken. */
+    /** The side of the gateway that uses SOAP. */
     public enum SoapSide {
         BACKEND,
         CLIENT

@@ -24,8 +24,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transform: what a client sends arrives in the backend's format, what the backend answers in the client's, and both may be
- * changed meanwhile. A body is read once and written once. Thread-safe.
+ * Converts request bodies to the backend's format and response bodies to the client's, with optional edits. Each body
+ * is parsed once and serialized once. Thread-safe.
  */
 public final class TransformFilter implements Filter {
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
@@ -72,7 +72,7 @@ public final class TransformFilter implements Filter {
         return exchange.body().length() == 0 ? Outcome.CONTINUE : body(exchange);
     }
 
-    /** Null: the answer can be what the client wants. */
+    /** Returns null if a format acceptable to the client is available. */
     private @Nullable Problem answer(FilterContext exchange) {
         List<BodyEdit> changes = answerEdits(edits, exchange);
         Transform.Response offer = response;
@@ -93,7 +93,7 @@ public final class TransformFilter implements Filter {
         boolean head = exchange.head().method() == Method.HEAD;
         String id = exchange.requestId();
         exchange.response().translate(() -> new AnswerConversion(plan, head, mostBytes, workers, id));
-        exchange.response().decode(Long.MAX_VALUE); // what is converted is bounded, what passes need not be
+        exchange.response().decode(Long.MAX_VALUE); // converted bodies have their own limit; others need none
         return null;
     }
 
@@ -139,7 +139,7 @@ public final class TransformFilter implements Filter {
         return bodies.convert(exchange, conversion, TransformFilter::deny);
     }
 
-    /** In their order. */
+    /** In configuration order. */
     static List<BodyEdit> requestEdits(List<BodyEdits> edits, FilterContext exchange) {
         List<BodyEdit> changes = new ArrayList<>(edits.size());
         for (BodyEdits one : edits) {
@@ -151,7 +151,7 @@ public final class TransformFilter implements Filter {
         return changes;
     }
 
-    /** The other way round. */
+    /** In reverse order. */
     static List<BodyEdit> answerEdits(List<BodyEdits> edits, FilterContext exchange) {
         List<BodyEdit> changes = new ArrayList<>(edits.size());
         for (int i = edits.size() - 1; i >= 0; i--) {
@@ -193,10 +193,10 @@ public final class TransformFilter implements Filter {
     }
 
     /**
-     * The client's choice among what is offered.
+     * The result of content negotiation.
      *
-     * @param chosen empty: nothing is offered, and the answer keeps its type
-     * @param edits in this order
+     * @param chosen empty if no formats are offered, and the response keeps its type
+     * @param edits applied in order
      */
     private record NegotiatedAnswer(Formats formats, String chosen, String from, List<BodyEdit> edits)
             implements AnswerPlan {
@@ -223,7 +223,7 @@ public final class TransformFilter implements Filter {
             return conversion(formats.of(own), type, formats.of(wanted), contentType);
         }
 
-        /** Of problems there is a form in JSON and one in XML (RFC 9457, appendix B); other formats leave them as they are. */
+        /** Problems have JSON and XML forms (RFC 9457, appendix B); for other formats they stay unchanged. */
         private @Nullable Conversion problem(MediaType type, BodyFormat own, BodyFormat wanted) {
             Codec xml = new ProblemXmlCodec(formats.depth());
             if (own == BodyFormat.JSON && wanted == BodyFormat.XML) {
@@ -248,7 +248,7 @@ public final class TransformFilter implements Filter {
         }
     }
 
-    /** The formats as one policy has them. Thread-safe. */
+    /** The codecs configured for one policy. Thread-safe. */
     private static final class Formats {
         private final Transform.Xml xml;
         private final Transform.Types form;
@@ -279,7 +279,7 @@ public final class TransformFilter implements Filter {
             };
         }
 
-        /** With the encoding, where it is not clear by itself. */
+        /** Adds a charset if the type does not imply one. */
         static String contentType(String type) {
             boolean text = BodyFormat.of(type)
                     .filter(format -> format == BodyFormat.XML || format == BodyFormat.CSV)

@@ -90,7 +90,7 @@ final class TransformReader {
         return response;
     }
 
-    /** Backends answer what they are sent, but nobody answers with forms. */
+    /** Assumes that backends respond in the request's format, except for forms. */
     static String usualFrom(Optional<Transform.Request> request) {
         return request.map(Transform.Request::to)
                 .filter(to -> BodyFormat.of(to).filter(BodyFormat.FORM::equals).isEmpty())

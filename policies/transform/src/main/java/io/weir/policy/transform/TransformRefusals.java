@@ -3,7 +3,7 @@ package io.weir.policy.transform;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.Problem;
 
-/** The problems of conversions; each has a row in {@code docs/errors.md}. */
+/** Conversion problems, each listed in {@code docs/errors.md}. */
 final class TransformRefusals {
     static final Problem WRONG_TYPE = Problem.of(415, "unsupported-media-type", "Unsupported media type");
     static final Problem ENCODED = WRONG_TYPE.withDetail("The body has a content coding");
@@ -15,7 +15,7 @@ final class TransformRefusals {
 
     private TransformRefusals() {}
 
-    /** Of what a backend said. */
+    /** The problem for a faulty backend response. */
     static Problem ofAnswer(BodyFault fault) {
         return BAD_ANSWER.withDetail(fault.problem().detail());
     }

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Read once, changed, written once.
+ * Parses, edits and serializes a body.
  *
- * @param charset of what is read, lower case; empty: not said
- * @param edits in this order
+ * @param charset of the input, in lower case; empty if unspecified
+ * @param edits applied in order
  */
 record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to, String contentType)
         implements Conversion {

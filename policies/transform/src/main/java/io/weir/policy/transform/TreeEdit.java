@@ -3,11 +3,11 @@ package io.weir.policy.transform;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.policy.transform.format.BodyFault;
 
-/** One step, with the values of its exchange. On a loop or a worker; may be used again for another attempt. */
+/** One step, bound to its exchange's values. Runs on a loop or a worker and may be reused for retries. */
 interface TreeEdit {
     /**
-     * @param tree may be changed
-     * @throws BodyFault when it cannot be done
+     * @param tree may be modified
+     * @throws BodyFault if the edit fails
      */
     JsonNode edit(JsonNode tree) throws BodyFault;
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.format.BodyFault;
 import java.util.Map;
 
-/** Holds what is made of a body to bounds: about how long it would be as JSON, and how deep. */
+/** Limits the approximate JSON size and the depth of a tree. */
 final class TreeSize {
     private final int deepest;
     private long left;
@@ -17,8 +17,8 @@ final class TreeSize {
     }
 
     /**
-     * @return what is left of {@code most}
-     * @throws BodyFault when there is more
+     * @return the remainder of {@code most}
+     * @throws BodyFault if a limit is exceeded
      */
     static long check(JsonNode tree, long most, int deepest) throws BodyFault {
         TreeSize size = new TreeSize(most, deepest);

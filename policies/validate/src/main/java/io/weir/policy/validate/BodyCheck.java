@@ -3,11 +3,11 @@ package io.weir.policy.validate;
 import io.weir.protocol.http.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at one whole body. Computes only: on a loop, or on a worker. Thread-safe. */
+/** Validates a complete body, on a loop or a worker, without I/O. Thread-safe. */
 @FunctionalInterface
 interface BodyCheck {
     /**
-     * Null: it is good. {@link Refusals#TOO_COSTLY}: that could not be found out within so many steps.
+     * Returns null if valid, and {@link Refusals#TOO_COSTLY} if the step budget runs out.
      *
      * @param mostSteps see {@link Steps}
      */

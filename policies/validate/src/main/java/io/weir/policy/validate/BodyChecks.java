@@ -6,18 +6,15 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Problem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Brings bodies and their checks together: small ones on the loop, as long as that takes no time to speak of; all others on
- * the workers, a few at once.
- */
+/** Runs body checks: small, cheap ones on the loop, the rest on workers with bounded concurrency. */
 final class BodyChecks {
-    /** On a loop everybody else waits meanwhile: such a body is read within 50 µs, and held against most schemas within 200. */
+    /** The largest body checked on the loop: parsed in 50 µs, and validated in 200 µs with most schemas. */
     private static final int SMALL = 16 * 1024;
 
     /** Two milliseconds at most. */
     private static final long FEW_STEPS = 10_000;
 
-    /** A quarter of a second, and two more for each megabyte: about a hundred times what usual schemas take. */
+    /** A quarter of a second plus two seconds per megabyte: about 100 times the cost of typical schemas. */
     private static final long MANY_STEPS = 1_000_000;
 
     private static final long STEPS_OF_A_BYTE = 8;
@@ -25,13 +22,13 @@ final class BodyChecks {
     private final BoundedWork workers;
     private final int mostBytes;
 
-    /** @param mostBytes longer bodies are refused */
+    /** @param mostBytes larger bodies are rejected */
     BodyChecks(BoundedWork workers, int mostBytes) {
         this.workers = workers;
         this.mostBytes = mostBytes;
     }
 
-    /** What a filter answers that wants its exchange's body checked. */
+    /** Collects and checks the body, and returns the filter's outcome. */
     Filter.Outcome check(FilterContext exchange, BodyCheck check) {
         Filter.Outcome collected = exchange.body().collect(mostBytes, () -> {
             Filter.Outcome outcome = checkCollected(exchange, check);

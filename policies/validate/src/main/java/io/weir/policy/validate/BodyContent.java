@@ -5,20 +5,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bodies that an operation takes.
+ * The request bodies that an operation accepts.
  *
- * @param required there has to be one
- * @param kinds none: it takes no body
+ * @param required whether a body is mandatory
+ * @param kinds empty if it takes no body
  */
 record BodyContent(boolean required, List<Kind> kinds) {
     /**
-     * Bodies of a media type.
+     * One accepted media type.
      *
      * @param type {@code type/subtype}, {@code type/*} or {@code *}{@code /*}
-     * @param check null: they are not looked into
+     * @param check null if such bodies are not inspected
      */
     record Kind(String type, @Nullable BodyCheck check) {
-        /** How definitely it speaks of the type: 0, not at all. */
+        /** The specificity of the match; 0 if it does not match. */
         private int fit(String essence) {
             if (type.equals(essence)) {
                 return 3;
@@ -31,7 +31,7 @@ record BodyContent(boolean required, List<Kind> kinds) {
         }
     }
 
-    /** Null: it takes none of the type. */
+    /** Null if the type is not accepted. */
     @Nullable
     Kind kind(MediaType type) {
         Kind best = null;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled schema. Thread-safe. */
 final class BodySchema {
-    /** Clients are told of so many mistakes at once. */
+    /** Limit on errors reported to the client. */
     static final int MAX_FAULTS = 16;
 
     private final Schema schema;
@@ -17,7 +17,7 @@ final class BodySchema {
         this.schema = schema;
     }
 
-    /** What is wrong with the value, nothing when it is good; null: it could not be found out within so many steps. */
+    /** The validation errors, empty if valid; null if the step budget runs out. */
     @Nullable
     List<Fault> check(JsonNode value, long mostSteps) {
         Steps steps = new Steps(mostSteps, MAX_FAULTS);

@@ -21,14 +21,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what bodies an operation takes. */
+/** Reads an operation's request body description. */
 final class ContentReader {
     private ContentReader() {}
 
     /**
-     * A kind of body before its schema is compiled.
+     * A media type before its schema is compiled.
      *
-     * @param schema where it is; null: bodies of the type are not looked into
+     * @param schema its pointer; null if such bodies are not inspected
      */
     private record Kind(String type, Form form, @Nullable String schema) {}
 
@@ -38,7 +38,7 @@ final class ContentReader {
         ANY
     }
 
-    /** What an operation takes before its schemas are compiled. */
+    /** A request body description before its schemas are compiled. */
     record Draft(boolean required, List<Kind> kinds) {
         List<String> schemas() {
             List<String> schemas = new ArrayList<>();
@@ -115,7 +115,7 @@ final class ContentReader {
         return new Kind(type.essence(), Form.ANY, null);
     }
 
-    /** Any bytes are a text: {@code type: string} with nothing but annotations, which is how OpenAPI says "raw". */
+    /** Whether the schema accepts any bytes: OpenAPI describes raw content as an unconstrained {@code type: string}. */
     private static boolean saysNothing(JsonNode schema) {
         if (schema.isBoolean()) {
             return schema.booleanValue();
@@ -140,7 +140,7 @@ final class ContentReader {
         return true;
     }
 
-    /** Finds out what the fields of a form stand for. After {@link SchemaReview}. */
+    /** Determines the types of form fields. Runs after {@link SchemaReview}. */
     private static final class FormReader {
         private static final Set<String> PLAIN = Set.of("string", "number", "integer", "boolean");
 
@@ -190,9 +190,9 @@ final class ContentReader {
     }
 
     /**
-     * A form ({@code application/x-www-form-urlencoded}): an object whose members are what its fields stand for.
+     * Validates a form ({@code application/x-www-form-urlencoded}) as an object of typed members.
      *
-     * @param members by name; those that are not described are texts
+     * @param members by name; undeclared fields are strings
      */
     private record FormCheck(Map<String, Member> members, BodySchema schema, JsonLimits limits) implements BodyCheck {
         private static final Member TEXT = new Member(false, Set.of("string"));
@@ -201,10 +201,10 @@ final class ContentReader {
         private static final Problem TOO_LARGE = Refusals.BAD_BODY.withDetail("The form exceeds the limits");
 
         /**
-         * A field of the form.
+         * A form field.
          *
-         * @param array it may be there any number of times
-         * @param types of its value, or of its items
+         * @param array whether it may repeat
+         * @param types of its value or items
          */
         record Member(boolean array, Set<String> types) {}
 
@@ -239,7 +239,7 @@ final class ContentReader {
             return put(form, name, candidates.get(0), member.array());
         }
 
-        /** What is there twice without being an array is an array nevertheless, and no good for the schema. */
+        /** A repeated scalar field becomes an array, which the schema then rejects. */
         private @Nullable Problem put(ObjectNode form, String name, JsonNode value, boolean array) {
             JsonNode known = form.get(name);
             if (known instanceof ArrayNode items) {

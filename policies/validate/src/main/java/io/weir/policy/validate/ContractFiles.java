@@ -11,11 +11,11 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is wrong with the schemas and descriptions that a document names, before a node takes it. */
+/** Checks the schemas and API descriptions of a configuration before it is deployed. */
 public final class ContractFiles {
     private ContractFiles() {}
 
-    /** Of a valid document. Blocks. */
+    /** Requires a valid configuration. Blocks. */
     public static Check.Findings of(GatewayDocument document, DocumentFiles files) {
         List<String> mistakes = new ArrayList<>();
         List<String> warnings = new ArrayList<>();

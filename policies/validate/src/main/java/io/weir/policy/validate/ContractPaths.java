@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The paths and operations of a description, ready to be looked up: by number of segments and the first one, so that few are
- * left to be compared. Immutable.
- */
+/** An index of OpenAPI paths and operations, bucketed by segment count and first segment. Immutable. */
 final class ContractPaths {
     private final String base;
     private final Map<Shelf, List<Entry>> shelves;
@@ -26,7 +23,7 @@ final class ContractPaths {
 
     private record Entry(PathTemplate template, EnumMap<Method, ContractReader.Operation> operations) {}
 
-    /** A path that is described, and the request's own. */
+    /** A matched path template and the request's segments. */
     record Match(PathTemplate template, String[] segments, EnumMap<Method, ContractReader.Operation> operations) {
         /** HEAD is GET without its content (RFC 9110 §9.3.2). */
         ContractReader.@Nullable Operation operation(Method method) {

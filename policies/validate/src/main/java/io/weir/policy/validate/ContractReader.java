@@ -12,9 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Reads an OpenAPI description (3.0, 3.1) into what requests are held against. What it cannot check as it is described is
- * refused, never left out. In two turns: first all places of schemas are collected and looked over, then they are compiled.
- * One use.
+ * Compiles an OpenAPI description (3.0, 3.1) for request validation. Unsupported constructs are rejected, never
+ * ignored. The first pass collects and checks all schemas; the second compiles them. Single use.
  */
 final class ContractReader {
     private static final List<Method> METHODS = List.of(
@@ -45,8 +44,8 @@ final class ContractReader {
             String path, Method method, List<ParameterReader.Draft> parameters, ContentReader.Draft content) {}
 
     /**
-     * @param document is changed: its references are rewritten
-     * @throws SchemaException with all that is wrong with it
+     * @param document modified: its references are rewritten
+     * @throws SchemaException with all errors
      */
     static ContractPaths read(ObjectNode document, Validation.OpenApi terms, JsonLimits limits, Faults faults)
             throws SchemaException {
@@ -137,7 +136,7 @@ final class ContractReader {
         return paths.build();
     }
 
-    /** What an operation takes. */
+    /** The parameters and body of an operation. */
     record Operation(List<Parameter> parameters, BodyContent content) {}
 
     /** By method. */
@@ -145,13 +144,13 @@ final class ContractReader {
         return new EnumMap<>(Method.class);
     }
 
-    /** What precedes the paths of a description, by its {@code servers}. */
+    /** Derives the base path from {@code servers}. */
     private static final class ServerPath {
         private static final String HOW = "; set base-path in the policy";
 
         private ServerPath() {}
 
-        /** Empty, or a path without a slash at its end. */
+        /** Empty, or a path without a trailing slash. */
         static String of(ObjectNode document) throws SchemaException {
             JsonNode servers = document.path("servers");
             String found = null;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** An OpenAPI description as a tree, of which the schemas are those of 2020-12, whatever version it is of. */
+/** An OpenAPI description whose schemas are normalized to JSON Schema 2020-12. */
 final class ContractTree {
     private static final Set<String> DIALECTS =
             Set.of("https://json-schema.org/draft/2020-12/schema", "https://spec.openapis.org/oas/3.1/dialect/base");
@@ -39,7 +39,7 @@ final class ContractTree {
         return root;
     }
 
-    /** The object there, or where its {@code $ref} leads. */
+    /** The object at the pointer, following {@code $ref}. */
     Place follow(String pointer) throws SchemaException {
         String at = pointer;
         for (int i = 0; i < MAX_REFERENCES; i++) {
@@ -66,7 +66,7 @@ final class ContractTree {
         return target;
     }
 
-    /** The objects of a list, each followed; none when there is no list. */
+    /** The objects of a list, following references; empty if the list is absent. */
     List<Place> items(Place place, String field) throws SchemaException {
         JsonNode list = place.node().path(field);
         String pointer = Pointers.child(place.pointer(), field);

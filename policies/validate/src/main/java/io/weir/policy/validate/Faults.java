@@ -4,14 +4,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What is wrong with a contract: all of it, so that it can be corrected at once. And what is allowed, but hardly meant. */
+/** Collects all errors and warnings of a contract, so that they can be fixed at once. */
 final class Faults {
     private static final int MAX = 100;
 
     private final Set<String> found = new LinkedHashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
-    /** A part of the work; the others go on without it. */
+    /** A step whose failure does not stop the others. */
     interface Part {
         void run() throws SchemaException;
     }
@@ -26,7 +26,7 @@ final class Faults {
         }
     }
 
-    /** @throws SchemaException when something was found */
+    /** @throws SchemaException if there are errors */
     void end() throws SchemaException {
         if (!found.isEmpty()) {
             throw new SchemaException(List.copyOf(found));

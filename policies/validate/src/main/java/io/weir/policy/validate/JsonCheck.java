@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body of JSON: within limits and, where there is one, as the schema wants it.
+ * Checks a JSON body against limits and an optional schema.
  *
- * @param schema null: any JSON will do
+ * @param schema null accepts any JSON
  */
 record JsonCheck(JsonLimits limits, @Nullable BodySchema schema) implements BodyCheck {
     @Override
@@ -25,7 +25,7 @@ record JsonCheck(JsonLimits limits, @Nullable BodySchema schema) implements Body
         return hold(tree, wanted, mostSteps);
     }
 
-    /** Null: the value is as the schema wants it. */
+    /** Null if the value is valid. */
     static @Nullable Problem hold(JsonNode tree, BodySchema schema, long mostSteps) {
         List<Fault> faults = schema.check(tree, mostSteps);
         if (faults == null) {

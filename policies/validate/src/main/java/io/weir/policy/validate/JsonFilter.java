@@ -8,7 +8,7 @@ import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.MediaType;
 
-/** Validate, by limits or a schema: bodies are JSON, and as they should be. */
+/** Validates JSON bodies against limits or a schema. */
 final class JsonFilter implements Filter {
     private static final int USUAL_WITH_BODY = Method.POST.bit() | Method.PUT.bit() | Method.PATCH.bit();
 

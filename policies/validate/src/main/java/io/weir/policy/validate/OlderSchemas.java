@@ -10,9 +10,9 @@ import java.util.Iterator;
 import java.util.Set;
 
 /**
- * Turns schemas of OpenAPI 3.0 into what 2020-12 says for the same: {@code nullable}, {@code exclusiveMinimum: true}, siblings of
- * {@code $ref} (which count for nothing), members that are {@code readOnly} (which requests need not have). Keywords that 3.0
- * does not have are refused: nobody can say what was meant. One use.
+ * Translates OpenAPI 3.0 schemas to JSON Schema 2020-12: {@code nullable}, {@code exclusiveMinimum: true}, siblings of
+ * {@code $ref} (ignored) and {@code readOnly} members (optional in requests). Keywords undefined in 3.0 are rejected as
+ * ambiguous. Single use.
  */
 final class OlderSchemas {
     private static final Set<String> KNOWN = Set.of(
@@ -117,7 +117,7 @@ final class OlderSchemas {
         }
     }
 
-    /** 3.0.3, Schema Object: beside {@code type} alone it means anything. */
+    /** OpenAPI 3.0.3, Schema Object: it has an effect only together with {@code type}. */
     private void nullable(ObjectNode schema, String pointer) {
         JsonNode type = schema.get("type");
         if (schema.path("nullable").asBoolean()) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Validate, by an OpenAPI description: path and method, then parameters, then the body. */
+/** Validates requests against an OpenAPI description: path and method, then parameters, then the body. */
 final class OpenApiFilter implements Filter {
     private final ContractPaths paths;
     private final BodyChecks checks;
@@ -84,7 +84,7 @@ final class OpenApiFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    /** The values of one request's parameters, as texts. One use. */
+    /** The parameter values of one request, as strings. Single use. */
     private static final class RequestValues {
         private final RequestHead head;
         private final ContractPaths.Match match;
@@ -95,7 +95,7 @@ final class OpenApiFilter implements Filter {
             this.match = match;
         }
 
-        /** Null: an escape is broken, or what is encoded is not UTF-8. Empty: it is not there. */
+        /** Empty if absent; null for invalid percent-encoding or UTF-8. */
         @Nullable
         List<String> of(Parameter parameter) {
             return switch (parameter.in()) {
@@ -110,13 +110,13 @@ final class OpenApiFilter implements Filter {
             return text == null ? List.of() : List.of(text);
         }
 
-        /** Two of them when there are more: which one a backend takes nobody knows. */
+        /** Returns two values for a repeated cookie, since a backend might use any of them. */
         private List<String> cookies(String name) {
             String first = Cookies.value(head, name);
             return first != null && Cookies.isRepeated(head, name) ? List.of(first, first) : raw(first);
         }
 
-        /** Commas that are encoded are not between items. */
+        /** Encoded commas do not separate items. */
         private static @Nullable List<String> decoded(List<String> raw, Parameter parameter, boolean plus) {
             List<String> decoded = new ArrayList<>(raw.size());
             boolean apart = parameter.array() && !parameter.exploded();

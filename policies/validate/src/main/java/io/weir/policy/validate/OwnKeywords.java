@@ -20,14 +20,14 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The keywords that ask whether values are equal, by {@link JsonOrder}. The library's own go by hash codes, which a client can
- * make collide by the thousands, and take 1 and 1.0 for different where they are within something. And {@code format}, by
- * {@link ValueFormat}: the library's own go by regular expressions of the JDK.
+ * Replaces the library's equality keywords with ones based on {@link JsonOrder}: the originals use hash codes, which
+ * clients can make collide, and treat nested 1 and 1.0 as different. Also replaces {@code format} with {@link
+ * ValueFormat}, to avoid the JDK's backtracking regular expressions.
  */
 final class OwnKeywords {
     private OwnKeywords() {}
 
-    /** The library takes {@code format} from a class of its own alone. */
+    /** The library accepts {@code format} only from a subclass of its own keyword. */
     static final class FormatRule extends FormatKeyword {
         FormatRule(Map<String, com.networknt.schema.format.Format> formats) {
             super(formats);
@@ -135,10 +135,7 @@ final class OwnKeywords {
         }
     }
 
-    /**
-     * Some order of JSON values in which those, and only those, are the same that JSON Schema takes for equal (2020-12 §4.2.2).
-     * Each two values that are compared count as a step.
-     */
+    /** A total order consistent with JSON Schema equality (2020-12 §4.2.2). Each comparison costs one step. */
     enum JsonOrder implements Comparator<JsonNode> {
         INSTANCE;
 

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A parameter of an operation. Texts are what HTTP has; what they stand for depends on the types that the schema allows.
+ * An operation's parameter. Its text is interpreted according to the types that the schema allows.
  *
- * @param exploded an array's items come as parameters of their own, not with commas between
- * @param types what the schema allows; of {@code items} where it allows an array
- * @param array whether it allows an array
+ * @param exploded array items are separate parameters instead of comma-separated
+ * @param types the allowed types; for an array, of its {@code items}
+ * @param array whether the schema allows an array
  */
 record Parameter(
         In in,
@@ -24,10 +24,9 @@ record Parameter(
         Set<String> types,
         boolean array,
         BodySchema schema) {
-    /** A millisecond: parameters are looked at on the loop. */
+    /** About a millisecond, since parameters are checked on the loop. */
     private static final long STEPS = 4_000;
 
-    /** Where parameters are. */
     enum In {
         PATH,
         QUERY,
@@ -35,7 +34,7 @@ record Parameter(
         COOKIE
     }
 
-    /** @param texts each decoded; where items are not exploded, items already apart */
+    /** @param texts decoded, and already split if the array is not exploded */
     List<Fault> check(List<String> texts) {
         if (texts.isEmpty()) {
             return required ? List.of(fault("", "is required")) : List.of();

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /** Reads parameters of a description. */
 final class ParameterReader {
-    /** OpenAPI, Parameter Object: these are described elsewhere, and what is said of them here counts for nothing. */
+    /** OpenAPI, Parameter Object: definitions of these headers are ignored. */
     private static final Set<String> ELSEWHERE = Set.of("accept", "content-type", "authorization");
 
     private static final Set<String> PLAIN = Set.of("string", "number", "integer", "boolean", "null");
@@ -17,7 +17,7 @@ final class ParameterReader {
 
     /** A parameter before its schema is compiled. */
     record Draft(Parameter.In in, String name, boolean required, boolean exploded, boolean mayBeEmpty, String schema) {
-        /** Parameters with the same one are the same. */
+        /** Identifies the parameter. */
         String key() {
             return in + ":" + (in == Parameter.In.HEADER ? name.toLowerCase(Locale.ROOT) : name);
         }
@@ -41,7 +41,7 @@ final class ParameterReader {
         }
     }
 
-    /** Empty for what is described elsewhere. */
+    /** Empty for ignored headers. */
     static Optional<Draft> read(ContractTree.Place place) throws SchemaException {
         ObjectNode node = place.node();
         String name = node.path("name").asText();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A path with parameters, segment by segment: {@code /orders/{id}.json}. Compared as it is routed: normalised, encoded. */
+/** A path template such as {@code /orders/{id}.json}, matched by segment against the normalised, encoded path. */
 final class PathTemplate {
     private final List<Segment> segments;
 
@@ -17,9 +17,9 @@ final class PathTemplate {
     }
 
     /**
-     * Text, and perhaps a parameter between.
+     * A literal with an optional parameter inside.
      *
-     * @param name null: the prefix is all
+     * @param name null if the segment is just {@code prefix}
      */
     private record Segment(String prefix, @Nullable String name, String suffix) {
         boolean matches(String segment) {
@@ -31,7 +31,7 @@ final class PathTemplate {
                     && segment.endsWith(suffix);
         }
 
-        /** What is more definite comes first: text, then a part of it. */
+        /** Lower is more specific: literal, then partly literal, then parameter. */
         int rank() {
             return name == null ? 0 : prefix.isEmpty() && suffix.isEmpty() ? 2 : 1;
         }
@@ -68,7 +68,7 @@ final class PathTemplate {
         return PercentEncoding.encode(text, PercentEncoding.SEGMENT + "%");
     }
 
-    /** Each parameter of the template is described, and each that is described is there. */
+    /** Checks that the template's parameters and the declared ones agree. */
     static void checkNames(String path, Collection<ParameterReader.Draft> parameters, String pointer)
             throws SchemaException {
         Set<String> described = new HashSet<>();
@@ -112,7 +112,7 @@ final class PathTemplate {
         return true;
     }
 
-    /** The raw value of the parameter, or null. {@link #matches} said yes. */
+    /** The parameter's raw value, or null. Call only if {@link #matches} returned true. */
     @Nullable
     String value(String[] path, String name) {
         for (int i = 0; i < path.length; i++) {
@@ -138,7 +138,7 @@ final class PathTemplate {
         return shape.toString();
     }
 
-    /** Sorts the more definite one first (OpenAPI, Paths Object). */
+    /** Sorts the more specific template first (OpenAPI, Paths Object). */
     static int compare(PathTemplate one, PathTemplate other) {
         for (int i = 0; i < Math.min(one.size(), other.size()); i++) {
             int rank = Integer.compare(

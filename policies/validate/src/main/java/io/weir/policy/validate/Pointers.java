@@ -18,7 +18,7 @@ final class Pointers {
         return pointer + "/" + item;
     }
 
-    /** What a reference within its document points to ({@code #/a/b}); null when it is no such reference. */
+    /** The pointer of a local reference ({@code #/a/b}); null for other references. */
     static @Nullable String of(String reference) {
         if (!reference.equals("#") && !reference.startsWith("#/")) {
             return null;
@@ -30,7 +30,7 @@ final class Pointers {
         }
     }
 
-    /** Null when there is nothing. */
+    /** Null if absent. */
     static @Nullable JsonNode find(JsonNode root, String pointer) {
         return JsonPointer.of(pointer).find(root);
     }

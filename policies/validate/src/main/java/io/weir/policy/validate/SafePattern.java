@@ -4,10 +4,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import com.networknt.schema.regex.RegularExpression;
 
-/**
- * A pattern of a schema, by an engine whose time grows with the text and no faster. What that engine has not (a look-ahead, a
- * back-reference) is refused when the schema is compiled.
- */
+/** A schema pattern matched in linear time. Lookaheads and backreferences are rejected at compile time. */
 final class SafePattern implements RegularExpression {
     private static final int MAX_LENGTH = 1_000;
     private static final int MAX_SIZE = 10_000;
@@ -18,7 +15,7 @@ final class SafePattern implements RegularExpression {
         this.pattern = pattern;
     }
 
-    /** @throws IllegalArgumentException saying why not */
+    /** @throws IllegalArgumentException with the reason, if the pattern is unsupported */
     static SafePattern of(String text) {
         if (text.length() > MAX_LENGTH) {
             throw new IllegalArgumentException("is a pattern of more than " + MAX_LENGTH + " characters");
@@ -37,7 +34,7 @@ final class SafePattern implements RegularExpression {
         }
     }
 
-    /** ECMA-262 spells characters by number in a way of its own ({@code \u00e9}). */
+    /** Translates ECMA-262 Unicode escapes to the engine's syntax. */
     private static String translated(String text) {
         StringBuilder out = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {

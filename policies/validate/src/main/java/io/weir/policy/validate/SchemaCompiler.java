@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Compiles schemas that {@link SchemaReview} has looked over. The library validates; what it would do by regular expressions
- * of the JDK and by hash codes is done otherwise, and nothing is ever fetched. Not for a loop.
+ * Compiles schemas checked by {@link SchemaReview}. Uses the validator library, but without JDK regular expressions,
+ * hash-based equality or remote fetches. Must not run on a loop.
  */
 final class SchemaCompiler {
     static final SchemaRegistryConfig CONFIG = SchemaRegistryConfig.builder()
@@ -34,7 +34,7 @@ final class SchemaCompiler {
 
     private final Schema document;
 
-    /** Keywords that nobody knows are no rules. */
+    /** Unknown keywords are ignored. */
     private static Dialect.Builder dialect() {
         return Dialect.builder(Dialects.getDraft202012())
                 .keywords(List.of(
@@ -49,8 +49,8 @@ final class SchemaCompiler {
     }
 
     /**
-     * @param document a schema, or something that has schemas within; as {@link SchemaReview} leaves it
-     * @param formats whether the keyword "format" is a rule
+     * @param document a schema or a document with schemas, after {@link SchemaReview}
+     * @param formats whether the "format" keyword is enforced
      */
     static SchemaCompiler of(JsonNode document, boolean formats) {
         SchemaRegistry registry = SchemaRegistry.withDialect(
@@ -59,12 +59,12 @@ final class SchemaCompiler {
         return new SchemaCompiler(registry.getSchema(SchemaLocation.of(NAME), document));
     }
 
-    /** The document itself. */
+    /** The root schema. */
     BodySchema root() {
         return new BodySchema(document);
     }
 
-    /** One within it. */
+    /** The subschema at a pointer. */
     BodySchema at(String pointer) {
         Schema inner = document.getSubSchema(SchemaLocation.Fragment.of("#" + pointer));
         inner.initializeValidators();

@@ -2,19 +2,19 @@ package io.weir.policy.validate;
 
 import java.util.List;
 
-/** A schema, or what holds one, that cannot be used. */
+/** An invalid or unsupported schema or API description. */
 final class SchemaException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** All of them, this one among them. */
+    /** All errors, including this one. */
     private final List<String> faults;
 
-    /** @param pointer where (RFC 6901) */
+    /** @param pointer the location (RFC 6901) */
     SchemaException(String pointer, String reason) {
         this(List.of("#" + pointer + ": " + reason));
     }
 
-    /** @param faults one at least */
+    /** @param faults not empty */
     SchemaException(List<String> faults) {
         super(
                 faults.size() == 1

@@ -6,7 +6,7 @@ import io.weir.config.json.JsonLevel;
 import io.weir.protocol.http.Problem.Fault;
 import org.jspecify.annotations.Nullable;
 
-/** Says what a schema expected and where: in words of the schema, never of the body. */
+/** Formats validation errors. They quote the schema, never the body. */
 final class SchemaFaults {
     private static final int MAX_LENGTH = 100;
 
@@ -37,12 +37,12 @@ final class SchemaFaults {
         return Fault.at(JsonLevel.shortened(pointer), detail);
     }
 
-    /** The name of a member that the schema asks for. */
+    /** The name of a required member. */
     private static String quoted(@Nullable String property) {
         return property == null ? "that is required" : "\"" + property + "\"";
     }
 
-    /** What the keyword says, where that is short: a word or a list of them. */
+    /** The keyword's value, if it is a short scalar or list. */
     private static String rule(@Nullable JsonNode value) {
         if (value == null || value.isObject()) {
             return "";

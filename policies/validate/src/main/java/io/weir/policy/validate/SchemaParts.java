@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** The schemas within a schema (2020-12 §10, §11). */
+/** Enumerates subschemas (2020-12 §10, §11). */
 final class SchemaParts {
-    /** Applied to the same value that the schema itself is. */
+    /** In-place applicators, which apply to the same value as their parent. */
     private static final List<String> SAME = List.of("not", "if", "then", "else");
 
     private static final List<String> SAME_LISTS = List.of("allOf", "anyOf", "oneOf");
@@ -22,7 +22,6 @@ final class SchemaParts {
 
     private SchemaParts() {}
 
-    /** Is told of each part. */
     interface Visitor {
         /** @param same it is applied to the same value */
         void part(String pointer, boolean same) throws SchemaException;

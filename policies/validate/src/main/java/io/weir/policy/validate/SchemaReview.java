@@ -20,10 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks over the schemas of a document before they are compiled, and refuses what could not be validated as it says: what the
- * meta-schema does not allow, references that leave the document or lead nowhere or round in circles, patterns that could take
- * forever, keywords of older drafts, which mean nothing any more. References are rewritten to the one form {@code #/a/b}: in
- * a document that is one resource, {@code $dynamicRef} and anchors come to the same. One use, one thread.
+ * Checks schemas before compilation and rejects those that cannot be enforced as written: meta-schema violations,
+ * external, dangling or cyclic references, unsafe patterns and obsolete keywords. Normalizes references to {@code
+ * #/a/b}; within a single resource, {@code $dynamicRef} and anchors are equivalent to that. Single use, not
+ * thread-safe.
  */
 final class SchemaReview {
     private static final Map<String, String> OUTDATED = Map.of(
@@ -64,7 +64,7 @@ final class SchemaReview {
         }
     }
 
-    /** Looks over a schema, and whatever it refers to. */
+    /** Checks a schema and all that it references. */
     void schema(String pointer) {
         faults.attempt(() -> meta(pointer));
         waiting.add(pointer);
@@ -74,7 +74,7 @@ final class SchemaReview {
         }
     }
 
-    /** To be called when all schemas were looked over. */
+    /** Call after all schemas are checked. */
     void end() {
         faults.attempt(loops::check);
     }
@@ -182,7 +182,7 @@ final class SchemaReview {
         return found;
     }
 
-    /** What JSON Schema 2020-12 says of schemas themselves: loaded when the first one is compiled, from the library. */
+    /** The 2020-12 meta-schema, loaded lazily from the library. */
     private static final class MetaSchema {
         private static final String ID = "https://json-schema.org/draft/2020-12/schema";
         private static final long STEPS = 50_000_000;
@@ -200,7 +200,7 @@ final class SchemaReview {
             return id.equals(ID) || id.equals(ID + "#");
         }
 
-        /** @throws SchemaException at the first place that is no schema */
+        /** @throws SchemaException at the first violation */
         static void check(JsonNode schema, String pointer) throws SchemaException {
             Steps steps = new Steps(STEPS, 1);
             boolean ended = steps.take(() -> Loaded.SCHEMA.validate(steps, schema));
@@ -217,7 +217,7 @@ final class SchemaReview {
         }
     }
 
-    /** Which schemas lead to which for the same value. Round in circles is nonsense (2020-12 §9.4.1), and would not end. */
+    /** Detects cycles of schemas applied to the same value, which would never terminate (2020-12 §9.4.1). */
     private static final class SchemaLoops {
         private final Map<String, List<String>> leads = new LinkedHashMap<>();
 

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out of which types a schema's values are, as far as it says so. After {@link SchemaReview}: references do not run in circles. */
+/** Determines the types that a schema declares. Runs after {@link SchemaReview}, so references are acyclic. */
 final class SchemaTypes {
     private final JsonNode document;
 
@@ -15,7 +15,7 @@ final class SchemaTypes {
         this.document = document;
     }
 
-    /** @throws SchemaException when it does not say */
+    /** @throws SchemaException if it declares none */
     Set<String> of(String pointer) throws SchemaException {
         Set<String> types = find(pointer);
         if (types == null) {
@@ -24,7 +24,7 @@ final class SchemaTypes {
         return types;
     }
 
-    /** Where the schema of an array's items is. */
+    /** The pointer to an array's item schema. */
     String items(String pointer) throws SchemaException {
         JsonNode schema = Pointers.find(document, pointer);
         if (schema != null && schema.has("items")) {

@@ -14,22 +14,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One validation, which may take so many steps and no more. What a schema asks for can grow exponentially with the depth of a
- * body ({@code anyOf} of schemas that refer to themselves), and nobody is to find the body that shows it. A step is one
- * keyword that is looked at, about a quarter of a microsecond. Deterministic: the same body is refused on every machine. One use.
+ * The step budget of one validation. Cost can grow exponentially with body depth (recursive {@code anyOf}), which
+ * clients must not be able to exploit. A step is one keyword evaluation, about 0.25 µs. Deterministic: every machine
+ * rejects the same bodies. Single use.
  */
 final class Steps extends ExecutionContext {
-    /** Units of pattern matching (characters by instructions) that take as long as one step. */
+    /** Pattern matching units (characters times instructions) per step. */
     static final int PATTERN_UNITS = 12;
 
-    /** Levels of a schema's evaluation that take as long to go through as one step. */
+    /** Evaluation path levels traversed per step. */
     private static final int LEVELS = 30;
 
     private static final int OF_AN_ERROR = 4;
     private static final int MAX_ERRORS_WITHIN = 50_000;
     private static final ThreadLocal<@Nullable Steps> ON_THREAD = new ThreadLocal<>();
 
-    /** English in every place; formats are annotations (2020-12 §7.2.1), not assertions. */
+    /** Locale-independent messages; formats are annotations (2020-12 §7.2.1), not assertions. */
     private static final ExecutionConfig CONFIG = ExecutionConfig.builder()
             .locale(Locale.ROOT)
             .formatAssertionsEnabled(false)
@@ -48,7 +48,7 @@ final class Steps extends ExecutionContext {
         setErrors(found);
     }
 
-    /** Runs {@code validation}; answers whether it came to an end within the steps. */
+    /** Runs {@code validation} and returns whether it finished within the budget. */
     boolean take(Runnable validation) {
         Steps outer = ON_THREAD.get();
         ON_THREAD.set(this);
@@ -64,12 +64,12 @@ final class Steps extends ExecutionContext {
         }
     }
 
-    /** What was found, of {@code mostErrors} at most. */
+    /** The errors, at most {@code mostErrors}. */
     List<Error> found() {
         return found;
     }
 
-    /** For what is not told in which validation it takes part. */
+    /** For code without access to the execution context. */
     static void spendOnThread(long steps) {
         Steps current = ON_THREAD.get();
         if (current != null) {
@@ -84,7 +84,7 @@ final class Steps extends ExecutionContext {
         }
     }
 
-    /** So many annotations are gone through, each of which has its way through the schema compared with the present one. */
+    /** Charges for scanning annotations, each of which needs an evaluation path comparison. */
     void spendOn(int scanned) {
         spend(scanned * (1L + depth / LEVELS));
     }
@@ -127,7 +127,7 @@ final class Steps extends ExecutionContext {
         }
     }
 
-    /** More errors than anybody needs. No exception: the library would write each one that passes by to the log. */
+    /** Aborts at the error limit. An Error, because the library logs every exception that passes through it. */
     private static final class Enough extends java.lang.Error {
         private static final long serialVersionUID = 1L;
 
@@ -145,8 +145,8 @@ final class Steps extends ExecutionContext {
     }
 
     /**
-     * The annotations of one validation. Whoever asks for those of a place goes through all of them, also those of branches that
-     * came to nothing, of which there may be any number: so each look costs as many steps.
+     * Charges annotation lookups by size. A lookup scans all annotations of a location, including an unbounded number
+     * from failed branches.
      */
     private static final class CountedAnnotations extends Annotations {
         private final Places places;

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What texts of parameters and forms stand for: that depends on the types that their schema allows. */
+/** Converts parameter and form strings to the types that their schema allows. */
 final class TextValue {
     private TextValue() {}
 
-    /** What the text may stand for, the most likely first; never empty. */
+    /** The possible values, most likely first; never empty. */
     static List<JsonNode> candidates(String text, Set<String> types) {
         List<JsonNode> found = new ArrayList<>(2);
         JsonNode number = types.contains("number") || types.contains("integer") ? number(text) : null;
@@ -33,7 +33,7 @@ final class TextValue {
         return found;
     }
 
-    /** A number by RFC 8259 §6, within bounds; null when it is none. */
+    /** A bounded number (RFC 8259 §6), or null. */
     private static @Nullable JsonNode number(String text) {
         int at = text.startsWith("-") ? 1 : 0;
         int whole = digits(text, at);

@@ -34,7 +34,7 @@ public final class ValidationFilters {
         Filter filter(BodyChecks checks);
     }
 
-    /** @throws SchemaException with all that is wrong with it */
+    /** @throws SchemaException with all errors */
     static Compiled compile(Validation policy, Validation.Contract contract, ContractSource source, Faults faults)
             throws SchemaException {
         try {

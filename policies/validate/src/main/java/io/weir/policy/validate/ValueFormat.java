@@ -14,10 +14,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/**
- * What {@code format} of a schema asks for: formats of JSON Schema (2020-12, §7.3) and of OpenAPI. Each takes time that grows with
- * the text and no faster.
- */
+/** Validates the {@code format} values of JSON Schema (2020-12 §7.3) and OpenAPI, each in linear time. */
 final class ValueFormat {
     private static final SafePattern DATE = SafePattern.of("^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
     private static final SafePattern TIME =
@@ -71,7 +68,7 @@ final class ValueFormat {
 
     private ValueFormat() {}
 
-    /** A format that is not known asks for nothing, nor does one of texts of a number. */
+    /** Unknown formats always pass, as do string formats applied to numbers. */
     static boolean holds(String format, JsonNode value) {
         if (value.isTextual()) {
             Predicate<String> texts = TEXTS.get(format);

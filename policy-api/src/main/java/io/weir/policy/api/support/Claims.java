@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a token says (RFC 7519 §4), as JSON values: strings, numbers, truths, lists and maps. */
+/** Reads token claims (RFC 7519 §4) as JSON values: strings, numbers, booleans, lists and maps. */
 public final class Claims {
     private static final double LATEST = 1e15;
     private static final String ELSEWHERE = "_claim_names";
 
     private Claims() {}
 
-    /** The claim of that name; {@code realm_access.roles} also leads into nested ones. Null when it is not there. */
+    /** The claim by name or nested path, such as {@code realm_access.roles}; null if absent. */
     public static @Nullable Object at(Map<String, Object> claims, String name) {
         Object value = claims.get(name);
         int dot = name.indexOf('.');
@@ -25,12 +25,12 @@ public final class Claims {
                 : null;
     }
 
-    @SuppressWarnings("unchecked") // What is read from JSON has only names for keys.
+    @SuppressWarnings("unchecked") // JSON object keys are strings
     private static Map<String, Object> asClaims(Map<?, ?> nested) {
         return (Map<String, Object>) nested;
     }
 
-    /** The claim as one text; empty when it is not there, or is no single value. */
+    /** The claim as a string; empty if absent or not a scalar. */
     public static String text(Map<String, Object> claims, String name) {
         Object value = at(claims, name);
         return value instanceof String text
@@ -38,10 +38,7 @@ public final class Claims {
                 : value instanceof Number || value instanceof Boolean ? value.toString() : "";
     }
 
-    /**
-     * The values of a claim: of a list, or the one text that it is. Only of {@code scope} and {@code scp} a text is a list
-     * with spaces between (RFC 8693 §4.2): elsewhere a space belongs to the name.
-     */
+    /** The values of a list or string claim. Only {@code scope} and {@code scp} are split at spaces (RFC 8693 §4.2). */
     public static List<String> values(Map<String, Object> claims, String name) {
         Object value = at(claims, name);
         boolean single = value instanceof String && !name.equals("scope") && !name.equals("scp");
@@ -51,9 +48,8 @@ public final class Claims {
     }
 
     /**
-     * Whether the claim may have more values than {@link #values} returns: the issuer left them out of the token and names
-     * another place (OpenID Connect Core §5.6.2), says only that there are some, as Microsoft Entra does of groups, or sends
-     * something else than texts.
+     * Whether the claim may have more values than {@link #values} returns: it is a distributed claim (OpenID Connect
+     * Core §5.6.2), is only flagged as existing (Microsoft Entra groups), or contains non-strings.
      */
     public static boolean isIncomplete(Map<String, Object> claims, String name) {
         Object value = at(claims, name);
@@ -75,7 +71,7 @@ public final class Claims {
                 && (names.containsKey(name) || names.containsKey(name.split("\\.", 2)[0]));
     }
 
-    /** Whether a claim on the way to a nested one is no object. */
+    /** Whether an intermediate claim on the path is not an object. */
     private static boolean isBelowValue(Map<String, Object> claims, String name) {
         int dot = name.indexOf('.');
         Object outer = dot < 0 ? null : claims.get(name.substring(0, dot));
@@ -89,7 +85,7 @@ public final class Claims {
         return Map.of(ELSEWHERE, Map.of(name, ""));
     }
 
-    /** The words of a claim: of a list, or of one text between spaces (RFC 8693 §4.2); others are left out. */
+    /** The words of a list or space-separated string claim (RFC 8693 §4.2). Other values are skipped. */
     public static List<String> words(Map<String, Object> claims, String name) {
         Object value = at(claims, name);
         List<String> words = new ArrayList<>();
@@ -111,14 +107,14 @@ public final class Claims {
         }
     }
 
-    /** Whether the claim is {@code expected}, or a list in which that is. */
+    /** Whether the claim equals {@code expected} or is a list containing it. */
     public static boolean has(Map<String, Object> claims, String name, String expected) {
         return at(claims, name) instanceof List<?> list
                 ? list.contains(expected)
                 : text(claims, name).equals(expected);
     }
 
-    /** Whole seconds since 1970, bounded so that sums do not overflow; empty text, lists and the like are no time. */
+    /** Unix seconds, clamped so that sums cannot overflow; null if the value is not a number. */
     public static @Nullable Long seconds(@Nullable Object value) {
         if (!(value instanceof Number number)) {
             return null;

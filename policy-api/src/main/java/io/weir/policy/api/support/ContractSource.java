@@ -12,9 +12,9 @@ import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A contract's text, wherever it is, as a tree.
+ * A parsed contract, inline or from a file.
  *
- * @param label what to call it when something is wrong with it
+ * @param label its name in error messages
  */
 public record ContractSource(String label, ObjectNode tree) {
     private static final int MAX_BYTES = 4 * 1024 * 1024;
@@ -22,9 +22,10 @@ public record ContractSource(String label, ObjectNode tree) {
             new JsonLimits(200, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, true);
 
     /**
-     * Blocks: never on a loop.
+     * Blocks; must not run on a loop.
      *
-     * @throws StagingException with file and line where it cannot be read */
+     * @throws StagingException with the file and line of a read error
+     */
     public static ContractSource read(String policy, JsonSource source, DocumentFiles files) {
         if (source instanceof JsonSource.InFile file) {
             byte[] bytes = files.read(file.reference(), MAX_BYTES);
@@ -54,7 +55,7 @@ public record ContractSource(String label, ObjectNode tree) {
         throw new IllegalStateException("a generated JSON object cannot be parsed");
     }
 
-    /** Why the contract cannot be used. */
+    /** The exception for an unusable contract. */
     public StagingException refused(String why) {
         return new StagingException(label + why);
     }

@@ -6,16 +6,22 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Spells values for where they land. Texts are bytes, a character each (ISO-8859-1); what is text elsewhere is UTF-8 here. */
+/**
+ * Encodes template values for their destination. Strings hold one byte per character (ISO-8859-1); Unicode text is held
+ * as UTF-8 bytes.
+ */
 public final class Escapes {
     private Escapes() {}
 
-    /** The UTF-8 bytes of a text, a character each. */
+    /** The text's UTF-8 bytes, one per character. */
     public static String bytes(String text) {
         return isAscii(text) ? text : new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    /** The opposite of {@link #bytes}; what is no UTF-8 is ISO-8859-1, as fields were once: two values never become one. */
+    /**
+     * The inverse of {@link #bytes}. Invalid UTF-8 is read as ISO-8859-1, the legacy header charset, so that
+     * replacement characters do not make values collide.
+     */
     public static String text(String bytes) {
         if (isAscii(bytes)) {
             return bytes;
@@ -40,8 +46,8 @@ public final class Escapes {
     }
 
     /**
-     * A value within a field: visible ASCII with spaces and tabs as it is; with anything that is not ASCII all of it spelled
-     * as backends are told names ({@link FieldTexts}). Null: it has a control character, and cannot stand there.
+     * Encodes a header value. Visible ASCII, spaces and tabs pass unchanged; a value with non-ASCII bytes is encoded
+     * with {@link FieldTexts}. Null if it contains a control character.
      */
     public static @Nullable String field(String bytes) {
         boolean plain = true;
@@ -56,8 +62,8 @@ public final class Escapes {
     }
 
     /**
-     * Whether a path that was put together leads where its text says: no dot segment, also none between encoded slashes or
-     * before parameters, no NUL, no empty segment but a last one that its template ends with.
+     * Whether a generated path is safe: no dot segment (even between encoded slashes or before parameters), no NUL, and
+     * no empty segment except a trailing one from the template.
      */
     public static boolean isSound(String path) {
         int slash = 0;
@@ -72,7 +78,7 @@ public final class Escapes {
         return true;
     }
 
-    /** As the gateway refuses it from clients: servers that decode before they resolve would leave the path. */
+    /** Detects encoded traversal, as for client requests: servers that decode before resolving would escape the path. */
     private static boolean climbs(String segment) {
         int part = 0;
         while (part >= 0) {

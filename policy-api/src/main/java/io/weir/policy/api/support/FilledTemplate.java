@@ -10,13 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A template that is ready to be filled. Immutable. */
+/** A compiled template. Immutable. */
 public final class FilledTemplate {
     private static final Source OF_ANSWER = exchange -> null;
 
     private final Landing landing;
     private final Template.Part[] parts;
-    /** Texts as they land; empty where something is filled in. */
+    /** Encoded literals; empty at placeholders. */
     private final String[] literals;
 
     private final Source[] sources;
@@ -46,9 +46,9 @@ public final class FilledTemplate {
     }
 
     /**
-     * The text as it lands; null when something is missing that has no default.
+     * The expanded, encoded text; null if a variable without a default is missing.
      *
-     * @throws UnfitValue when a value cannot stand there
+     * @throws UnfitValue if a value is invalid in this context
      */
     public @Nullable String fill(FilterContext exchange) throws UnfitValue {
         StringBuilder text = new StringBuilder();
@@ -67,9 +67,9 @@ public final class FilledTemplate {
     }
 
     /**
-     * A path: nothing may be missing, or empty, but what would follow at its end.
+     * Expands a path. Only the trailing wildcard may be missing or empty.
      *
-     * @throws UnfitValue also then
+     * @throws UnfitValue if another value is missing, empty or invalid
      */
     public String path(FilterContext exchange) throws UnfitValue {
         StringBuilder text = new StringBuilder();
@@ -103,9 +103,9 @@ public final class FilledTemplate {
     }
 
     /**
-     * What is known before there is an answer; the rest is filled by {@link Bound#fill}.
+     * Resolves the request variables; {@link Bound#fill} resolves the response variables.
      *
-     * @throws UnfitValue when a value cannot stand there
+     * @throws UnfitValue if a value is invalid in this context
      */
     public Bound bind(FilterContext exchange) throws UnfitValue {
         if (!ofAnswer) {
@@ -120,7 +120,7 @@ public final class FilledTemplate {
         return new Bound(this, known);
     }
 
-    /** A template of an answer, filled with what its request has. One exchange's. */
+    /** A response template with one exchange's request variables resolved. */
     public record Bound(FilledTemplate of, @Nullable String[] known) {
         /** Null when something is missing. */
         public @Nullable String fill(ParsedResponse answer) {
@@ -148,7 +148,7 @@ public final class FilledTemplate {
         return taken == null ? null : landing.spell(filled.variable().kind(), taken);
     }
 
-    /** Several with a comma between. */
+    /** Repeated headers are comma-joined. */
     private static @Nullable String field(ParsedResponse answer, FieldName name) {
         FieldTable fields = answer.fields();
         String found = null;

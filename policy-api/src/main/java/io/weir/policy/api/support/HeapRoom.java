@@ -2,15 +2,12 @@ package io.weir.policy.api.support;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A part of the heap for bytes that clients and backends decide about: how many there are at once is theirs to choose, and a node without
- * heap ends. Thread-safe.
- */
+/** A heap budget for data whose volume clients and backends control, so that they cannot exhaust the heap. Thread-safe. */
 public final class HeapRoom {
-    /** What is on its way to the caches, until it is complete. */
+    /** For responses being received into the caches. */
     public static final HeapRoom ARRIVING_ANSWERS = new HeapRoom();
 
-    /** Of requests whose filters want the whole body. */
+    /** For request bodies buffered for filters. */
     public static final HeapRoom COLLECTED_BODIES = new HeapRoom();
 
     private static final int PART = 4;
@@ -20,7 +17,7 @@ public final class HeapRoom {
 
     private HeapRoom() {}
 
-    /** False: there is no room for so many bytes now. */
+    /** Reserves the bytes; returns false if they do not fit. */
     public boolean take(long bytes) {
         if (taken.addAndGet(bytes) <= most) {
             return true;
@@ -29,12 +26,12 @@ public final class HeapRoom {
         return false;
     }
 
-    /** Takes it whether there is room or not: for what is there already. */
+    /** Accounts for already allocated bytes, even beyond the limit. */
     public void add(long bytes) {
         taken.addAndGet(bytes);
     }
 
-    /** False: whoever would make more of what is there has to wait, or refuse. */
+    /** If false, work that would allocate more must wait or be rejected. */
     public boolean isLeft() {
         return taken.get() < most;
     }

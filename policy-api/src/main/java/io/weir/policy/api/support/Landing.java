@@ -4,19 +4,19 @@ import io.weir.config.model.Variable;
 import io.weir.protocol.http.value.PercentEncoding;
 import org.jspecify.annotations.Nullable;
 
-/** Where a value lands, which is how it is spelled. */
+/** The context of a template value, which determines its encoding. */
 public enum Landing {
-    /** Within one segment of a path; the rest of another path has several. */
+    /** One path segment; a wildcard suffix may span several. */
     SEGMENT,
     /** A value that is encoded when it is appended to a query. */
     QUERY,
     FIELD,
-    /** A field that is a URL ({@code Location}), where a value is part of a segment, or of a query. */
+    /** A URL header such as {@code Location}, where a value is part of a segment or query. */
     URL,
-    /** A text in JSON, which is escaped when it is written. */
+    /** A JSON string, escaped on serialization. */
     TEXT;
 
-    /** Null: it cannot stand there. */
+    /** Null if the value is invalid in this context. */
     @Nullable
     String spell(Variable.Kind kind, String value) {
         return switch (this) {
@@ -39,7 +39,7 @@ public enum Landing {
         return out.toString();
     }
 
-    /** What is part of a URL as it is: no client has made it up. */
+    /** Whether the value is inserted into URLs unescaped, because clients do not control it. */
     private static boolean isUrl(Variable.Kind kind) {
         return kind == Variable.Kind.RESPONSE_HEADER
                 || kind == Variable.Kind.REQUEST_HOST

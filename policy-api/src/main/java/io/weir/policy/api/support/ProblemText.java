@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.JsonBody;
 import io.weir.protocol.http.Problem;
 
-/** Problems that take the place of an answer, as the gateway spells its own. */
+/** Serializes problems that replace a response, in the gateway's usual format. */
 public final class ProblemText {
     private ProblemText() {}
 

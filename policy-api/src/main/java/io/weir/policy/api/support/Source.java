@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Where a variable of a request comes from: its value in bytes, a character each, not yet escaped. Immutable. */
+/** Resolves a request variable to unescaped bytes, one per character. Immutable. */
 interface Source {
-    /** Null: the exchange has no such thing. */
+    /** Null if the variable has no value. */
     @Nullable
     String of(FilterContext exchange);
 
-    /** @param variable of the request, not of the answer */
+    /** @param variable must not be a response variable */
     static Source of(Variable variable) {
         String name = variable.name();
         return switch (variable.kind()) {
@@ -62,7 +62,7 @@ interface Source {
         return PercentEncoding.decodeBytes(raw, false);
     }
 
-    /** In the normal form, encoded; without the slash before it. */
+    /** Normalized and encoded, without the leading slash. */
     private static @Nullable String rest(FilterContext exchange) {
         RequestHead head = exchange.head();
         int start = exchange.match().rest();

@@ -3,7 +3,7 @@ package io.weir.policy.api.support;
 import io.weir.config.model.Template;
 import io.weir.protocol.http.Problem;
 
-/** What a request brings for a variable cannot stand where it would land, or is missing where something has to be. */
+/** A template value is invalid in its context, or a required one is missing. */
 public final class UnfitValue extends Exception {
     private static final long serialVersionUID = 1L;
     private static final Problem UNFIT = Problem.of(400, "unfit-value", "A value is missing or not allowed");
@@ -15,22 +15,22 @@ public final class UnfitValue extends Exception {
         this.problem = problem;
     }
 
-    /** It would be a control character in a field, say. */
+    /** For example, a control character in a header. */
     static UnfitValue of(Template.Filled part) {
         return new UnfitValue(UNFIT.withDetail(part.variable() + " has a value that is not allowed in this position"));
     }
 
-    /** Without it there is no path. */
+    /** A value needed for the path is missing. */
     static UnfitValue missing(Template.Filled part) {
         return new UnfitValue(UNFIT.withDetail(part.variable() + " is missing"));
     }
 
-    /** It would lead elsewhere. */
+    /** The expanded path would escape its intended location. */
     public static UnfitValue ofPath() {
         return new UnfitValue(UNFIT.withDetail("The rewritten path would point to another resource"));
     }
 
-    /** For the client; never says the value. */
+    /** The client-facing problem, which never contains the value. */
     public Problem problem() {
         return problem;
     }

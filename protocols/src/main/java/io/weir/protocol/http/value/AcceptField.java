@@ -3,11 +3,11 @@ package io.weir.protocol.http.value;
 import java.util.List;
 import java.util.Locale;
 
-/** {@code Accept} (RFC 9110 §12.5.1). Parameters of ranges other than {@code q} are not looked at: what is offered has none. */
+/** {@code Accept} (RFC 9110 §12.5.1). Ignores parameters other than {@code q}, since offered types have none. */
 public final class AcceptField {
     private AcceptField() {}
 
-    /** Whether it names a type that begins so, and not with a weight of 0. */
+    /** Whether it lists a type with this prefix and a non-zero weight. */
     public static boolean names(String accept, String begin) {
         for (String range : accept.toLowerCase(Locale.ROOT).split(",", -1)) {
             if (MediaType.essence(range).startsWith(begin) && weight(range) != 0) {
@@ -18,12 +18,11 @@ public final class AcceptField {
     }
 
     /**
-     * Which of the types on offer the client likes best: by weight, then by their order. The most definite range that fits a type has
-     * its weight.
+     * Selects the best offer by weight, then by offer order. The most specific matching range gives the weight.
      *
-     * @param accept the field's values, with commas between; empty: anything
-     * @param offers lower case
-     * @return an index into {@code offers}; -1: none is wanted
+     * @param accept the comma-joined header values; empty accepts anything
+     * @param offers in lower case
+     * @return an index into {@code offers}; -1 if none is acceptable
      */
     public static int choose(String accept, List<String> offers) {
         if (accept.isBlank()) {
@@ -67,7 +66,7 @@ public final class AcceptField {
         return range.endsWith("/*") && offer.startsWith(range.substring(0, range.length() - 1)) ? 2 : 0;
     }
 
-    /** {@link QualityValue#MALFORMED}: the range counts for nothing. */
+    /** A range with a {@link QualityValue#MALFORMED} weight is ignored. */
     private static int weight(String range) {
         for (int at = range.indexOf(';'); at >= 0; at = range.indexOf(';', at + 1)) {
             int end = range.indexOf(';', at + 1);

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the request's {@code Cookie} fields (RFC 6265 §5.4). */
+/** Reads the request's {@code Cookie} headers (RFC 6265 §5.4). */
 public final class Cookies {
     private static final FieldName COOKIE = FieldName.of("cookie");
 
@@ -51,12 +51,12 @@ public final class Cookies {
         return more;
     }
 
-    /** Whether there is more than one cookie of that name; what stands between quotes counts as well. */
+    /** Whether the cookie occurs more than once, including inside quoted values. */
     public static boolean isRepeated(RequestHead head, String name) {
         return range(head, name, 1) >= 0;
     }
 
-    /** @param skip so many of that name before it */
+    /** @param skip the number of earlier occurrences to skip */
     private static long range(RequestHead head, String name, int skip) {
         int left = skip;
         for (int field = head.indexOf(COOKIE, 0); field >= 0; field = head.indexOf(COOKIE, field + 1)) {

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 
 /**
- * Spells values from outside (a token's subject, a claim) so that they fit into a field and mean one value there: control
- * characters, {@code %} and what is not ASCII are percent-encoded as UTF-8.
+ * Encodes untrusted values (a token's subject, a claim) as a single header value. Control characters, {@code %} and
+ * non-ASCII characters are percent-encoded as UTF-8.
  */
 public final class FieldTexts {
     private FieldTexts() {}
@@ -15,8 +15,8 @@ public final class FieldTexts {
     }
 
     /**
-     * Values with commas between them. A comma within one is encoded, so that it cannot make two, and so are spaces at its
-     * ends, which whoever reads the list takes off.
+     * Joins values with commas. Inner commas are encoded so that they cannot split a value, and outer spaces so that
+     * they are not trimmed.
      */
     public static String list(Collection<String> values) {
         StringBuilder list = new StringBuilder();

@@ -9,9 +9,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/** Dates of HTTP (RFC 9110 §5.6.7), the two obsolete forms among them, as seconds since 1970. */
+/** HTTP dates (RFC 9110 §5.6.7), including the two obsolete formats, as epoch seconds. */
 public final class HttpDate {
-    /** There is none, or it is none. */
+    /** Absent or invalid. */
     public static final long NONE = Long.MIN_VALUE;
 
     private static final int LEAP = 60;
@@ -28,15 +28,15 @@ public final class HttpDate {
 
     private HttpDate() {}
 
-    /** The form of today: {@code Sun, 06 Nov 1994 08:49:37 GMT}. */
+    /** Formats as IMF-fixdate: {@code Sun, 06 Nov 1994 08:49:37 GMT}. */
     public static String format(long seconds) {
         return FORM.format(Instant.ofEpochSecond(seconds));
     }
 
     /**
-     * Names in any case (RFC 9111 §4.2); otherwise to the letter.
+     * Strict, except that names are case-insensitive (RFC 9111 §4.2).
      *
-     * @param nowSeconds to find the century of a year in two digits
+     * @param nowSeconds resolves two-digit years
      */
     public static long parse(String text, long nowSeconds) {
         String[] parts = text.strip().split(" ", -1);
@@ -57,7 +57,7 @@ public final class HttpDate {
         return text.equalsIgnoreCase("GMT");
     }
 
-    /** @param letters 3, or up to so many */
+    /** @param letters 3 for abbreviations, otherwise the maximum length */
     private static boolean isDay(String text, String end, int letters) {
         String name = text.toLowerCase(Locale.ROOT);
         for (String day : DAYS) {
@@ -79,7 +79,7 @@ public final class HttpDate {
         return of(number(parts[at], spaced ? 1 : 2), parts[1], number(parts[at + 2], 4), parts[at + 1]);
     }
 
-    /** {@code Sunday, 06-Nov-94}: what would be more than 50 years ahead was in the last century. */
+    /** {@code Sunday, 06-Nov-94}. A date more than 50 years ahead belongs to the previous century. */
     private static long rfc850(String[] date, String time, long nowSeconds) {
         if (date.length != 3) {
             return NONE;

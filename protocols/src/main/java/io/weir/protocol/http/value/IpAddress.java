@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** IP addresses as text, as strictly as a machine writes them: no names, no zones, no leading zeros in IPv4. */
+/** Strict IP address literals: no host names, no zones, no leading zeros in IPv4. */
 public final class IpAddress {
     private static final int GROUPS = 8;
 
@@ -14,7 +14,7 @@ public final class IpAddress {
 
     private IpAddress() {}
 
-    /** Four bytes or sixteen; an IPv4 address mapped into IPv6 is one of IPv4. Null for anything else. */
+    /** Returns 4 or 16 bytes, or null if invalid. IPv4-mapped addresses become IPv4. */
     public static byte @Nullable [] parse(String text) {
         if (text.indexOf(':') < 0) {
             return v4(text);
@@ -33,7 +33,7 @@ public final class IpAddress {
         }
     }
 
-    /** From 0 to {@code most}, without leading zeros; -1: it is no such number. */
+    /** Parses 0 to {@code most} without leading zeros; -1 if invalid. */
     public static int number(String text, int most) {
         if (text.isEmpty() || text.length() > 5 || text.length() > 1 && text.charAt(0) == '0') {
             return -1;

@@ -5,18 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entity tags that name the rules by which the gateway has changed a response, besides the backend's own tag: {@code W/"abc~k3jf9d2a"}.
- * A client that has a response of earlier rules is so not told that it still holds. A response with a date alone gets a tag made of it.
+ * Entity tags extended with a digest of the gateway's transformation rules: {@code W/"abc~k3jf9d2a"}. This prevents a
+ * 304 for a response produced under earlier rules. A response with only a date gets a tag derived from it.
  *
- * @param tags for the backend
- * @param date from the tag of a response that had none, in seconds; {@link HttpDate#NONE}: there was no such tag
+ * @param tags the upstream's tags
+ * @param date the seconds from a date-derived tag; {@link HttpDate#NONE} if there was none
  */
 public record MarkedTags(List<String> tags, long date) {
     private static final String WEAK = "W/";
     private static final String OF_DATE = "date-";
     private static final char MARK = '~';
 
-    /** Characters of a digest of rules. */
+    /** Length of the rules digest in characters. */
     public static final int DIGEST_LENGTH = 8;
 
     /** The backend's tag with the digest; without one, a tag for the date. Null: there is neither. */
@@ -30,10 +30,10 @@ public record MarkedTags(List<String> tags, long date) {
     }
 
     /**
-     * What clients say, as the backend knows it.
+     * Converts client tags back to upstream tags.
      *
-     * @param list of {@code If-None-Match} or {@code If-Match}, not {@code *}
-     * @param digest tags with another one, or none, are left out; null: all stay
+     * @param list the {@code If-None-Match} or {@code If-Match} value, not {@code *}
+     * @param digest tags without this digest are dropped; null keeps all
      */
     public static MarkedTags read(String list, @Nullable String digest) {
         List<String> tags = new ArrayList<>();
@@ -61,7 +61,7 @@ public record MarkedTags(List<String> tags, long date) {
         }
     }
 
-    /** For a header; empty: none is left. */
+    /** The tags as a header value; empty if none remain. */
     public String list() {
         return String.join(", ", tags);
     }

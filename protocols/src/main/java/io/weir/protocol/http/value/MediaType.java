@@ -6,15 +6,15 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A media type with the parameter that matters to readers (RFC 9110 §8.3).
+ * A media type with its charset (RFC 9110 §8.3).
  *
- * @param essence {@code type/subtype}, lower case
+ * @param essence {@code type/subtype} in lower case
  * @param charset lower case, or empty
  */
 public record MediaType(String essence, String charset) {
     private static final FieldName FIELD = FieldName.of("content-type");
 
-    /** Null when there is none, or more than one, or what is there is none: then nobody can say what the body is. */
+    /** Null if the header is absent, repeated or malformed. */
     public static @Nullable MediaType of(RequestHead head) {
         int field = head.indexOf(FIELD, 0);
         if (field < 0 || head.indexOf(FIELD, field + 1) >= 0) {
@@ -23,7 +23,7 @@ public record MediaType(String essence, String charset) {
         return parse(head.text(head.valueStart(field), head.valueEnd(field)));
     }
 
-    /** Without parameters, in lower case; whatever is there, a media type or not. */
+    /** Strips parameters and lower-cases, without validating. */
     public static String essence(String text) {
         int semicolon = text.indexOf(';');
         return (semicolon < 0 ? text : text.substring(0, semicolon)).strip().toLowerCase(Locale.ROOT);
@@ -39,7 +39,7 @@ public record MediaType(String essence, String charset) {
         return charset == null ? null : new MediaType(essence, charset);
     }
 
-    /** Null when the parameters are none. */
+    /** Null if the parameters are malformed. */
     private static @Nullable String charset(String parameters) {
         String charset = "";
         for (String parameter : parameters.split(";", -1)) {
@@ -71,22 +71,22 @@ public record MediaType(String essence, String charset) {
                 && text.chars().allMatch(c -> c > ' ' && c < 0x7f && "\"(),/:;<=>?@[\\]{}".indexOf(c) < 0);
     }
 
-    /** JSON by its name (RFC 6839 §3.1), in the only encoding that it has (RFC 8259 §8.1). */
+    /** Whether it is a JSON type (RFC 6839 §3.1) in UTF-8 (RFC 8259 §8.1). */
     public boolean isJson() {
         return (essence.equals("application/json") || essence.endsWith("+json")) && isUtf8();
     }
 
-    /** Likewise, also by the name that it never got, and in whatever encoding. */
+    /** Like {@link #isJson}, but also accepts {@code text/json} and any charset. */
     public boolean isJsonText() {
         return essence.equals("application/json") || essence.equals("text/json") || essence.endsWith("+json");
     }
 
-    /** As the URL standard has it. */
+    /** Whether it is a UTF-8 form, as in the WHATWG URL standard. */
     public boolean isForm() {
         return essence.equals("application/x-www-form-urlencoded") && isUtf8();
     }
 
-    /** It does not say otherwise. */
+    /** True unless another charset is declared. */
     public boolean isUtf8() {
         return charset.isEmpty() || charset.equals("utf-8");
     }

@@ -14,8 +14,8 @@ public final class MediaTypes {
     private final Entry[] entries;
 
     /**
-     * @param start what the type begins with: all of it, unless it is open
-     * @param end what it ends with: {@code +json}
+     * @param start the prefix, or the whole type if there is no wildcard
+     * @param end the suffix, e.g. {@code +json}
      */
     private record Entry(byte[] start, byte[] end, boolean open) {
         static Entry of(String type) {
@@ -42,13 +42,12 @@ public final class MediaTypes {
         entries = types.stream().map(Entry::of).toArray(Entry[]::new);
     }
 
-    /** The same for a text. */
     public boolean contains(String contentType) {
         byte[] bytes = contentType.getBytes(StandardCharsets.ISO_8859_1);
         return contains(bytes, 0, bytes.length);
     }
 
-    /** Whether the field value {@code [start, end)} is one of them, whatever its parameters; never what is no media type. */
+    /** Whether the header value {@code [start, end)} matches, ignoring parameters. False if it is malformed. */
     public boolean contains(byte[] buffer, int start, int end) {
         int typeEnd = typeEnd(buffer, start, end);
         if (typeEnd < 0) {
@@ -62,7 +61,7 @@ public final class MediaTypes {
         return false;
     }
 
-    /** Behind type and subtype (RFC 9110 §8.3.1); -1 if there are not just these before the end or a semicolon. */
+    /** The end of type and subtype (RFC 9110 §8.3.1); -1 unless only parameters follow. */
     private static int typeEnd(byte[] buffer, int start, int end) {
         int slash = tokenEnd(buffer, start, end);
         if (slash == start || slash == end || buffer[slash] != '/') {

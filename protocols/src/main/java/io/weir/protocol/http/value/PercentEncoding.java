@@ -6,9 +6,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Percent-encoding (RFC 3986 §2.1) of text in UTF-8, or of bytes that are a character each (ISO-8859-1). */
+/** Percent-encoding (RFC 3986 §2.1) of UTF-8 text, or of bytes held as ISO-8859-1 strings. */
 public final class PercentEncoding {
-    /** What stays as it is besides letters and digits (§2.3). */
+    /** Characters left unencoded besides letters and digits (§2.3). */
     public static final String UNRESERVED = "-._~";
 
     /** The same within a segment of a path (§3.3). */
@@ -21,7 +21,7 @@ public final class PercentEncoding {
 
     private PercentEncoding() {}
 
-    /** @param plain what stays as it is besides letters and digits */
+    /** @param plain characters left unencoded besides letters and digits */
     public static String encode(String text, String plain) {
         StringBuilder out = new StringBuilder(text.length());
         for (byte octet : text.getBytes(StandardCharsets.UTF_8)) {
@@ -30,7 +30,7 @@ public final class PercentEncoding {
         return out.toString();
     }
 
-    /** Appends bytes that are a character each. */
+    /** Encodes bytes held as an ISO-8859-1 string. */
     public static void encodeBytes(StringBuilder out, String bytes, String plain) {
         for (int i = 0; i < bytes.length(); i++) {
             append(out, bytes.charAt(i), plain);
@@ -46,13 +46,13 @@ public final class PercentEncoding {
         }
     }
 
-    /** Appends one byte, whatever it is, as {@code %2F}. */
+    /** Appends one byte as an escape such as {@code %2F}. */
     public static void escape(StringBuilder out, int octet) {
         out.append('%').append(HEX.charAt(octet >> 4 & 15)).append(HEX.charAt(octet & 15));
     }
 
     /**
-     * To the letter: null when an escape is broken or the result is not UTF-8.
+     * Strict: null for an invalid escape or invalid UTF-8.
      *
      * @param plus whether a plus is a space, as in forms and queries
      */
@@ -71,12 +71,12 @@ public final class PercentEncoding {
         }
     }
 
-    /** Always a text: broken escapes stay, and what is not UTF-8 becomes the replacement character. */
+    /** Never fails: keeps invalid escapes and replaces invalid UTF-8 with U+FFFD. */
     public static String decodeLeniently(String text, boolean plus) {
         return new String(decodeBytes(text, plus).getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
-    /** Into bytes that are a character each; broken escapes stay. */
+    /** Decodes to an ISO-8859-1 byte string, keeping invalid escapes. */
     public static String decodeBytes(String text, boolean plus) {
         String bytes = decode(text, plus, false);
         return bytes == null ? text : bytes;

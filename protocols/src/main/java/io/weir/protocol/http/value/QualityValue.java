@@ -2,7 +2,7 @@ package io.weir.protocol.http.value;
 
 /** Weights in {@code Accept} and its relatives (RFC 9110 §12.4.2), in thousandths: {@code 0.5} is 500. */
 public final class QualityValue {
-    /** The weight of what names none. */
+    /** Also the default weight. */
     public static final int MAX = 1000;
 
     public static final int MALFORMED = -1;
@@ -11,7 +11,7 @@ public final class QualityValue {
 
     private QualityValue() {}
 
-    /** @param text what comes after {@code q=} */
+    /** @param text the value after {@code q=} */
     public static int parse(String text) {
         int length = text.length();
         if (length == 0 || length > MAX_LENGTH || length > 1 && text.charAt(1) != '.') {

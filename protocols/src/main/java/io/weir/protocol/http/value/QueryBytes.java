@@ -4,7 +4,7 @@ package io.weir.protocol.http.value;
 public final class QueryBytes {
     private QueryBytes() {}
 
-    /** A range in one value: the start in the upper half, the end in the lower. */
+    /** Packs a range into a long: start in the upper half, end in the lower. */
     public static long range(int start, int end) {
         return (long) start << 32 | end;
     }
@@ -48,7 +48,7 @@ public final class QueryBytes {
         return at == end;
     }
 
-    /** Writes the decoded range to {@code into}; answers its length, or -1 when there is no room. */
+    /** Decodes the range into {@code into}. Returns the length, or -1 if it does not fit. */
     public static int decode(byte[] buffer, int start, int end, byte[] into) {
         int length = 0;
         for (int at = start; at < end; at += width(buffer, at, end)) {

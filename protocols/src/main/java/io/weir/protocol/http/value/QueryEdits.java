@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Edits a raw query. What is not edited stays as it was sent; names are compared decoded. Removed first, then renamed, set
- * (replacing), added. Immutable.
+ * Edits a raw query in this order: remove, rename, set, add. Other parameters stay as sent; names are compared decoded.
+ * Immutable.
  */
 public final class QueryEdits {
     private final Set<String> removed;
@@ -14,8 +14,8 @@ public final class QueryEdits {
     private final Set<String> set;
 
     /**
-     * @param renamed new names by old; a new name's own parameters go where there is the old one
-     * @param set names that are replaced, be it by nothing
+     * @param renamed new names by old; existing parameters with the new name are dropped if the old one is present
+     * @param set names to replace, possibly with nothing
      */
     public QueryEdits(Set<String> removed, Map<String, String> renamed, Set<String> set) {
         this.removed = Set.copyOf(removed);
@@ -23,7 +23,7 @@ public final class QueryEdits {
         this.set = Set.copyOf(set);
     }
 
-    /** What of the query is left, with new names. */
+    /** Returns the query after removals and renames. */
     public StringBuilder edit(String query) {
         Set<String> taken = taken(query);
         StringBuilder out = new StringBuilder(query.length() + 32);

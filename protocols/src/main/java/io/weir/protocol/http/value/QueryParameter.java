@@ -4,13 +4,13 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * One parameter of a query or a form (WHATWG URL, urlencoded); name and value are encoded as they came.
+ * A query or form parameter (WHATWG URL, urlencoded), still encoded.
  *
- * @param raw all of it: {@code name=value}
- * @param value empty where there is no equals sign
+ * @param raw the whole {@code name=value}
+ * @param value empty if there is no equals sign
  */
 public record QueryParameter(String raw, String name, String value) {
-    /** In their order, read one by one; what stands between two ampersands may be empty. */
+    /** Iterates lazily in order, including empty parameters. */
     public static Iterable<QueryParameter> in(String query) {
         return () -> new Iterator<>() {
             private int start;

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Structured fields (RFC 9651 §3); values are kept in the one form in which they are written (§4.1). */
+/** Structured fields (RFC 9651 §3). Values are stored in their canonical serialization (§4.1). */
 public final class StructuredField {
     private StructuredField() {}
 
-    /** What a field may have that some readers take and others do not. */
+    /** Parsing options on which implementations differ. */
     public enum Rules {
         /**
-         * RFC 9651, but for one thing: a key that is there twice in one dictionary or one item is malformed, because what is signed
-         * must not depend on which of the two a reader takes.
+         * RFC 9651, except that duplicate dictionary or parameter keys are malformed: signed content must not depend on
+         * which one a parser picks.
          */
         UNIQUE_KEYS,
-        /** RFC 8941, without dates and display strings; of equal keys the last one counts. */
+        /** RFC 8941, without dates and display strings. The last duplicate key wins. */
         LAST_KEY_COUNTS
     }
 
@@ -61,7 +61,7 @@ public final class StructuredField {
     /**
      * A bare item.
      *
-     * @param text as it is written
+     * @param text its serialized form
      */
     public record Bare(Kind kind, String text) {
         public static final Bare TRUE = new Bare(Kind.BOOLEAN, "?1");
@@ -74,7 +74,7 @@ public final class StructuredField {
             return equals(TRUE);
         }
 
-        /** What a string says. */
+        /** The unescaped value of a string. */
         public String string() {
             StringBuilder said = new StringBuilder(text.length());
             for (int i = 1; i < text.length() - 1; i++) {
@@ -100,7 +100,7 @@ public final class StructuredField {
         }
     }
 
-    /** What a member of a list or a dictionary is. */
+    /** A member of a list or dictionary. */
     public sealed interface Member {
         Map<String, Bare> parameters();
 

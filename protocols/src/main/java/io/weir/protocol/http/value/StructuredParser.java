@@ -16,7 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads one structured field (RFC 9651 §4.2) in one pass. One use. */
+/** Parses one structured field (RFC 9651 §4.2) in one pass. Single use. */
 final class StructuredParser {
     private static final int MAX_DIGITS = 15;
     private static final int MAX_WHOLE_DIGITS = 12;
@@ -26,7 +26,7 @@ final class StructuredParser {
     private final Rules rules;
     private int at;
 
-    /** What is no structured field. Costs no stack trace: anybody can make as many as they like. */
+    /** Invalid input. Has no stack trace, because clients can trigger it at will. */
     static final class Malformed extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -83,7 +83,7 @@ final class StructuredParser {
         return members;
     }
 
-    /** A comma with another member behind it, or the end. */
+    /** Expects a comma and another member, or the end. */
     private void endOfMember() throws Malformed {
         skipWhite();
         if (at == text.length()) {
@@ -237,7 +237,7 @@ final class StructuredParser {
         return new Bare(Kind.TOKEN, text.substring(start, at));
     }
 
-    /** Padding may be missing, and bits that nobody needs may be set: what is written has neither. */
+    /** Accepts missing padding and non-zero pad bits, and normalizes both. */
     private Bare bytes() throws Malformed {
         int end = text.indexOf(':', at + 1);
         if (end < 0) {
@@ -334,7 +334,7 @@ final class StructuredParser {
         return isLetter(c) || isDigit(c) || c > ' ' && "!#$%&'*+-.^_`|~:/".indexOf(c) >= 0;
     }
 
-    /** NUL at the end, which stands nowhere in a field. */
+    /** Returns NUL at the end of the input; it is never valid in a header. */
     private char next() {
         return at < text.length() ? text.charAt(at) : '\0';
     }

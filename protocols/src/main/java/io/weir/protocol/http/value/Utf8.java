@@ -1,8 +1,8 @@
 package io.weir.protocol.http.value;
 
 /**
- * UTF-8 to the letter (RFC 3629 §4): nothing longer than it need be, no surrogates, nothing beyond U+10FFFF. What readers make
- * of anything else differs, and with it what they think that they have read.
+ * Strict UTF-8 validation (RFC 3629 §4): no overlong forms, surrogates or values above U+10FFFF. Parsers disagree on
+ * the meaning of invalid input.
  */
 public final class Utf8 {
     private Utf8() {}
@@ -19,7 +19,7 @@ public final class Utf8 {
         return true;
     }
 
-    /** Bytes of the character at {@code at}; 0: it is none. */
+    /** The byte length of the character at {@code at}; 0 if invalid. */
     private static int length(byte[] text, int at) {
         int first = text[at] & 0xff;
         if (first < 0x80) {

@@ -1,6 +1,6 @@
 /**
- * Values of HTTP header fields: structured fields, weights, media types, dates, percent-encoding, IP addresses. Pure functions of text;
- * sees only the JDK.
+ * HTTP header values: structured fields, weights, media types, dates, percent-encoding and IP addresses. Pure
+ * functions; depends only on the JDK.
  */
 @NullMarked
 package io.weir.protocol.http.value;

@@ -27,10 +27,7 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A key with the one algorithm that it is for (RFC 9421 §7.3.6): which one is used is never the request's matter.
- * Immutable, thread-safe.
- */
+/** A key bound to one algorithm, which the request cannot choose (RFC 9421 §7.3.6). Immutable, thread-safe. */
 public final class VerificationKey {
     private static final int MIN_SECRET_LENGTH = 32;
 
@@ -47,9 +44,9 @@ public final class VerificationKey {
     }
 
     /**
-     * Blocks on the disk.
+     * Does blocking file I/O.
      *
-     * @throws IOException when it cannot be read or is not fit for its algorithm; never with the key
+     * @throws IOException if the key is unreadable or unsuitable for its algorithm; the message never contains it
      */
     public static VerificationKey read(SignatureKey key, Secrets secrets) throws IOException {
         byte[] material = secrets.read(key.material());
@@ -58,7 +55,7 @@ public final class VerificationKey {
                 : ofPublic(key.algorithm(), PublicKeyText.read(material, key.algorithm()));
     }
 
-    /** Bytes that are no text are a secret as they are: they may end with what looks like a line end. */
+    /** Binary secrets are not trimmed, because they may end in bytes that look like a newline. */
     private static byte[] secret(byte[] material) {
         byte[] trimmed = SecretText.trimmed(material);
         for (byte b : trimmed) {
@@ -117,7 +114,7 @@ public final class VerificationKey {
         return algorithm;
     }
 
-    /** Some microseconds: not worth another thread. */
+    /** Whether verification takes only microseconds and can run on the event loop. */
     public boolean isQuick() {
         return algorithm.isShared();
     }
@@ -131,7 +128,7 @@ public final class VerificationKey {
         }
     }
 
-    /** Nothing of a key is shown. */
+    /** Omits the key material. */
     @Override
     public String toString() {
         return "a key for " + algorithm.word();
@@ -143,7 +140,7 @@ public final class VerificationKey {
 
         private PublicKeyText() {}
 
-        /** @throws IOException when it is none, or not one for {@code algorithm} */
+        /** @throws IOException if it is not a public key for {@code algorithm} */
         static PublicKey read(byte[] text, SignatureAlgorithm algorithm) throws IOException {
             PublicKey key = key(text);
             String kind = kind(key);

@@ -1,6 +1,6 @@
 /**
- * The keys that signed requests are verified with. Sees {@code state} and {@code decide}. Open {@link
- * io.weir.node.filter.auth.signature.VerificationKey} first; what is signed is decided in {@code decide.signature}.
+ * Keys for verifying signed requests. Depends on {@code state} and {@code decide}. Start with {@link
+ * io.weir.node.filter.auth.signature.VerificationKey}; {@code decide.signature} builds the signature base.
  */
 @NullMarked
 package io.weir.node.filter.auth.signature;

@@ -1,6 +1,6 @@
 package io.weir.node.filter.auth.token;
 
-/** What time it is. */
+/** A source of monotonic and wall-clock time. */
 interface Clock {
     Clock SYSTEM = new Clock() {
         @Override
@@ -17,6 +17,6 @@ interface Clock {
     /** Monotonic. */
     long nanos();
 
-    /** Unix time: tokens speak of it. */
+    /** Unix time, as used in tokens. */
     long seconds();
 }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** How long an answer counts as new (RFC 9111 §5.2.2.1: {@code max-age}). */
+/** The freshness lifetime of a response (RFC 9111 §5.2.2.1, {@code max-age}). */
 final class Freshness {
     private static final String MAX_AGE = "max-age=";
     private static final int MAX_DIGITS = 9;

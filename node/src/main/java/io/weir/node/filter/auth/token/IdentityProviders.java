@@ -30,11 +30,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What this node knows of those who issue tokens: their keys, the tokens that were verified. It lives as long as the node:
- * a revision that changes nothing about an issuer finds what was known before. Thread-safe.
+ * This node's state for token issuers: their keys and verified tokens. It survives revisions that leave the issuer
+ * unchanged. Thread-safe.
  */
 public final class IdentityProviders implements ProviderCounters {
-    /** Verifications that wait: less than a second of work on one core. */
+    /** Queued verifications: less than one second of work on one core. */
     private static final int MAX_WAITING = 4_000;
 
     private static final long LEEWAY_SECONDS = 30;
@@ -49,7 +49,7 @@ public final class IdentityProviders implements ProviderCounters {
     private final KeyFetches fetches;
     private final FetchCounters counters = new FetchCounters();
     private final FetchCounters asked = new FetchCounters();
-    /** Whatever no snapshot uses any more goes. */
+    /** Entries are collected once no snapshot uses them. */
     private final Cache<Source, KeySource> sources =
             Caffeine.newBuilder().weakValues().build();
 
@@ -142,7 +142,7 @@ public final class IdentityProviders implements ProviderCounters {
         });
     }
 
-    /** Calls of a policy with that trust. Blocks on the disk. */
+    /** An HTTP client that trusts the given CAs. Does blocking file I/O. */
     public TrustedCalls calls(Optional<SecretRef> trust) {
         check(trust);
         return call -> providerCalls.send(call, trust);
@@ -199,12 +199,12 @@ public final class IdentityProviders implements ProviderCounters {
         return URI.create(base + "/.well-known/openid-configuration");
     }
 
-    /** Refuses the revision now rather than each token later. */
+    /** Rejects the revision now rather than each token later. */
     private void check(Optional<SecretRef> trust) {
         trust.ifPresent(ref -> TrustTexts.read(ref, secrets));
     }
 
-    /** Fetches the keys of an issuer from where the document says that they are. Thread-safe. */
+    /** Fetches an issuer's keys from the configured location. Thread-safe. */
     private static final class KeyFetches {
         private static final Duration FILES_FRESH = Duration.ofMinutes(1);
 
@@ -229,7 +229,7 @@ public final class IdentityProviders implements ProviderCounters {
             });
         }
 
-        /** Over HTTP, by way of what the issuer says about itself. */
+        /** Over HTTP, through the issuer's discovery document. */
         CompletionStage<Fetched> discovered(String issuer, URI document, Optional<SecretRef> trust) {
             return provider(issuer, document, trust).thenCompose(provider -> published(provider.keys(), trust)
                     .thenApply(fetched -> new Fetched(fetched.keys(), fetched.freshFor(), Optional.of(provider))));
@@ -245,7 +245,7 @@ public final class IdentityProviders implements ProviderCounters {
             });
         }
 
-        /** What is kept on this node is read again now and then: so it can be rotated. */
+        /** Local keys are reread periodically to allow rotation. */
         CompletionStage<Fetched> kept(TokenKeys where) {
             return CompletableFuture.supplyAsync(
                     () -> {
@@ -258,7 +258,7 @@ public final class IdentityProviders implements ProviderCounters {
                     workers);
         }
 
-        /** Blocks on the disk. */
+        /** Does blocking file I/O. */
         Fetched read(TokenKeys where) throws IOException {
             SecretRef ref = where instanceof TokenKeys.Kept kept ? kept.text() : ((TokenKeys.Shared) where).secret();
             byte[] text = secrets.read(ref);

@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks whoever issued a token about it (RFC 7662), once for all requests that have it at a time, and believes the answer for
- * a while. Without an answer nothing is known: such tokens are neither good nor bad.
+ * Validates tokens by introspection (RFC 7662). Coalesces concurrent calls and caches results. If the issuer does not
+ * respond, a token is neither valid nor invalid.
  */
 final class Introspector implements TokenJudge {
     private static final Logger LOG = LoggerFactory.getLogger(Introspector.class);
     private static final int REMEMBERED = 16 * 1024;
     private static final int REFUSALS_REMEMBERED = 4 * 1024;
-    /** Tokens that are asked about at the same time. */
+    /** Limit on concurrent calls. */
     private static final int MAX_ASKED = 1_000;
 
     private static final long QUIET_NANOS = 10_000_000_000L;
@@ -158,7 +158,7 @@ final class Introspector implements TokenJudge {
         return new Outcome.Good(token);
     }
 
-    /** What was answered is believed for a while; the token itself may hold for longer. */
+    /** A cached result; the token itself may be valid for longer. */
     private static final class Introspected extends VerifiedToken {
         private final long endMillis;
 
@@ -174,7 +174,7 @@ final class Introspector implements TokenJudge {
         }
     }
 
-    /** What is wrong with an active token: it is not for us, or over; null: nothing. */
+    /** The reason to reject an active token (not meant for this gateway, or expired), or null. */
     private @Nullable DenialReason flaw(Map<String, Object> claims, long now) {
         boolean foreign = policy.issuer().isPresent()
                 && claims.containsKey("iss")
@@ -193,7 +193,7 @@ final class Introspector implements TokenJudge {
         return now < good.fromSeconds() ? DenialReason.TOKEN_NOT_YET_VALID : DenialReason.TOKEN_EXPIRED;
     }
 
-    /** Of a token without any {@link #flaw}. */
+    /** The validity period of a token that passed {@link #flaw}. */
     private TokenVerdict.Good times(Map<String, Object> claims, long now) {
         TokenVerdict.Good good = (TokenVerdict.Good) rules.judge("", ending(claims, now));
         return new TokenVerdict.Good(good.fromSeconds(), Math.min(good.untilSeconds(), now + cacheSeconds));

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Roles by the tokens of an issuer, verified as those of the data plane are. Thread-safe, never blocks. */
+/** Derives admin roles from an issuer's tokens, verified as in the data plane. Thread-safe, never blocks. */
 public final class IssuedRoles implements AdminIssuer {
     private static final Duration LEEWAY = Duration.ofSeconds(30);
     private static final int MAX_NAME_LENGTH = 256;
@@ -113,7 +113,7 @@ public final class IssuedRoles implements AdminIssuer {
                 .orElseGet(() -> new Answer.NoRole(name));
     }
 
-    /** It goes into the history, the audit log and what tokens and revocations are kept as, where a tab ends it. */
+    /** The name is written to the history, the audit log and tab-separated token and revocation records. */
     private static boolean isName(String name) {
         return !name.isBlank()
                 && name.length() <= MAX_NAME_LENGTH

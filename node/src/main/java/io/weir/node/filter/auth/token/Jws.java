@@ -7,18 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A signed token in its compact form (RFC 7515 §7.1), taken apart; nothing of it is believed yet. What a header says about
- * where keys are ({@code jku}, {@code jwk}, {@code x5u}, {@code x5c}) is not even read.
+ * A parsed but unverified compact JWS (RFC 7515 §7.1). Key references in the header ({@code jku}, {@code jwk}, {@code
+ * x5u}, {@code x5c}) are ignored.
  *
  * @param algorithm the header's {@code alg}
- * @param kid empty when the header has none
- * @param type the header's {@code typ}; empty when there is none
- * @param signed what the signature is over
+ * @param kid empty if absent
+ * @param type the header's {@code typ}; empty if absent
+ * @param signed the signing input
  */
 record Jws(String algorithm, String kid, String type, byte[] signed, byte[] payload, Base64URL signature) {
     private static final int MAX_KID_LENGTH = 256;
 
-    /** Null for everything that is no such token, encrypted ones and those with {@code crit} (§4.1.11) among them. */
+    /** Null if the token is malformed, encrypted or has {@code crit} (§4.1.11). */
     static @Nullable Jws parse(byte[] token) {
         int first = indexOf(token, 0);
         int second = first < 0 ? -1 : indexOf(token, first + 1);
@@ -58,7 +58,7 @@ record Jws(String algorithm, String kid, String type, byte[] signed, byte[] payl
         return -1;
     }
 
-    /** Base64url without padding, in its one canonical form: else one token could be spelled in several ways. */
+    /** Accepts only canonical, unpadded base64url, so that a token has a single encoding. */
     private static byte @Nullable [] decode(byte[] token, int start, int end) {
         byte[] part = Arrays.copyOfRange(token, start, end);
         try {
@@ -70,7 +70,7 @@ record Jws(String algorithm, String kid, String type, byte[] signed, byte[] payl
         }
     }
 
-    /** Never the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return "a token";

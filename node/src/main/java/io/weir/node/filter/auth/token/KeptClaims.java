@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a session keeps of what its issuer says of somebody: as much as the policy needs. */
+/** Selects the claims that a session stores: only those the policy needs. */
 final class KeptClaims {
     private KeptClaims() {}
 
-    /** @param scope what the issuer has granted; empty: what was asked for */
+    /** @param scope the granted scope; empty means as requested */
     static Map<String, Object> of(Credential.Oidc policy, Map<String, Object> claims, String scope) {
         Map<String, Object> kept = new HashMap<>();
         keep(kept, claims, "sub");

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /** The keys of an issuer, as published at one time. Immutable. */
 record KeySet(List<VerifyingKey> keys) {
-    /** So many signatures are checked for one token that does not name its key. */
+    /** Limit on the keys tried for a token without a key id. */
     private static final int MAX_TRIED = 4;
 
     KeySet {
@@ -27,7 +27,7 @@ record KeySet(List<VerifyingKey> keys) {
         return found;
     }
 
-    /** Whether a token names a key that is not there, so that looking for newer ones makes sense. */
+    /** Whether the key id is unknown, so that a refetch may help. */
     boolean misses(String kid) {
         return !kid.isEmpty() && keys.stream().noneMatch(key -> key.isNamed(kid));
     }

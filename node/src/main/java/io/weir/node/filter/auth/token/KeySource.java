@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of one issuer, fetched ahead and again as {@link FetchSchedule} says; one fetch at a time. Those who need keys
- * that are not there wait for the fetch that is under way. Thread-safe, never blocks; {@link #keys} takes no lock.
+ * An issuer's keys, prefetched and refreshed according to {@link FetchSchedule}, one fetch at a time. Callers without
+ * keys wait for the running fetch. Thread-safe, never blocks; {@link #keys} takes no lock.
  */
 final class KeySource implements Keys {
     private static final Logger LOG = LoggerFactory.getLogger(KeySource.class);
     private static final int MAX_WAITING = 10_000;
 
     /**
-     * @param freshFor as whoever published the keys says
-     * @param provider what led to them
+     * @param freshFor the lifetime given by the publisher
+     * @param provider the discovery document, if used
      */
     record Fetched(KeySet keys, Duration freshFor, Optional<ProviderDocument> provider) {
         Fetched(KeySet keys, Duration freshFor) {
@@ -40,15 +40,15 @@ final class KeySource implements Keys {
     private volatile @Nullable KeySet keys;
     private volatile long fetchedSeconds = Long.MIN_VALUE;
     private volatile Optional<ProviderDocument> provider = Optional.empty();
-    /** Before this, in monotonic nanoseconds, nothing has to be thought about. */
+    /** Nothing is due before this time, in monotonic nanoseconds. */
     private volatile long quietUntil;
 
     private FetchSchedule schedule = FetchSchedule.START;
     private boolean underWay;
 
     /**
-     * @param name what logs call it; no secret
-     * @param fetch never blocks; what it answers ends in a bounded time
+     * @param name for logs; must not contain secrets
+     * @param fetch must not block, and must complete in bounded time
      */
     KeySource(String name, Supplier<CompletionStage<Fetched>> fetch, Clock clock, FetchCounters counters) {
         this.name = name;
@@ -58,7 +58,7 @@ final class KeySource implements Keys {
         this.quietUntil = clock.nanos();
     }
 
-    /** What is known before anything was fetched. */
+    /** Sets the initial keys. */
     KeySource startingWith(Fetched known) {
         synchronized (this) {
             keys = known.keys();
@@ -68,7 +68,7 @@ final class KeySource implements Keys {
         return this;
     }
 
-    /** Begins a fetch when it is time for one. */
+    /** Starts a fetch if one is due. */
     @Override
     public @Nullable KeySet keys() {
         long now = clock.nanos();
@@ -93,7 +93,7 @@ final class KeySource implements Keys {
         }
     }
 
-    /** What the issuer says about itself, as it was when the keys were fetched. */
+    /** The discovery document from the last fetch. */
     Optional<ProviderDocument> provider() {
         return provider;
     }
@@ -119,7 +119,7 @@ final class KeySource implements Keys {
         boolean begin;
         synchronized (this) {
             if (!searching && keys != null && schedule.isUsable(now)) {
-                // They came between the caller's look and this one.
+                // The keys arrived after the caller checked.
                 loop.execute(then);
                 return true;
             }

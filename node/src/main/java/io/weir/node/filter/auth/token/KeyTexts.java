@@ -32,7 +32,7 @@ final class KeyTexts {
 
     private KeyTexts() {}
 
-    /** @throws IOException when it is neither, or has no key that can be used; never with the text itself */
+    /** @throws IOException if the format is unknown or no key is usable; the message never contains the text */
     static KeySet read(byte[] text) throws IOException {
         String start = new String(text, 0, Math.min(text.length, 4096), StandardCharsets.US_ASCII);
         List<VerifyingKey> keys = start.contains("-----BEGIN ") ? pem(text) : jwkSet(text);
@@ -42,7 +42,7 @@ final class KeyTexts {
         return new KeySet(keys);
     }
 
-    /** Keys that are weak, private, for encryption, or of an unknown kind are left out, as §5 asks for. */
+    /** Skips weak, private, encryption-only and unknown keys, as §5 requires. */
     private static List<VerifyingKey> jwkSet(byte[] text) throws IOException {
         Map<String, Object> set = StrictJson.object(text);
         if (set == null || !(set.get("keys") instanceof List<?> list)) {
@@ -58,7 +58,7 @@ final class KeyTexts {
         return keys;
     }
 
-    @SuppressWarnings("unchecked") // What is read from JSON has only names for keys.
+    @SuppressWarnings("unchecked") // JSON object keys are strings.
     private static @Nullable VerifyingKey jwk(Map<?, ?> map) {
         try {
             JWK jwk = JWK.parse((Map<String, Object>) map);
@@ -76,7 +76,7 @@ final class KeyTexts {
         return use && (jwk.getKeyOperations() == null || jwk.getKeyOperations().contains(KeyOperation.VERIFY));
     }
 
-    /** Null for symmetric keys too: a secret that is published is none. */
+    /** Null for symmetric keys too, because a published secret is not secret. */
     private static @Nullable PublicKey publicKey(JWK jwk) throws JOSEException, GeneralSecurityException, IOException {
         if (jwk instanceof RSAKey rsa) {
             return rsa.toRSAPublicKey();

@@ -3,25 +3,25 @@ package io.weir.node.filter.auth.token;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of one issuer as they are now. Thread-safe, never blocks. */
+/** The current keys of one issuer. Thread-safe, never blocks. */
 interface Keys {
-    /** Null while there are none that may be used. */
+    /** Null while no usable keys are available. */
     @Nullable
     KeySet keys();
 
     /**
-     * Waits for keys when there are none.
+     * Waits for keys.
      *
-     * @param then run on {@code loop} when a fetch has ended, well or not
-     * @return false: no fetch is under way, and none may be begun now
+     * @param then runs on {@code loop} when a fetch succeeds or fails
+     * @return false if no fetch is running and none may start now
      */
     boolean await(Executor loop, Runnable then);
 
-    /** Whether the issuer may have published others since, before {@code unixSeconds}. */
+    /** Whether the keys were fetched before {@code unixSeconds}, so that newer ones may exist. */
     default boolean areOlderThan(long unixSeconds) {
         return false;
     }
 
-    /** Looks for a key that is not among those that are known; not more often than is good for the issuer. */
+    /** Refetches to find an unknown key. Rate-limited to protect the issuer. */
     boolean search(Executor loop, Runnable then);
 }

@@ -3,16 +3,16 @@ package io.weir.node.filter.auth.token;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Makes the {@code state} of logins (RFC 6749 §10.12). Its first characters name the browser's cookie, and there are few of
- * them: all cookies of logins arrive together at the callback path, and have to fit into a head when a browser opens a hundred
- * tabs. The oldest makes room for the next. Thread-safe.
+ * Generates the {@code state} of logins (RFC 6749 §10.12). Its prefix names the login cookie and comes from a small
+ * rotating set, because all login cookies reach the callback together and must fit a request head even with a hundred
+ * tabs. The oldest is overwritten. Thread-safe.
  */
 final class LoginStates {
     static final int NAME_LENGTH = 8;
     /** 84 random bits follow the name. */
     private static final int RANDOM_LENGTH = LoginTicket.STATE_LENGTH - NAME_LENGTH;
 
-    /** Cookies of so many kinds, by the length of the page that is wanted: of half a kilobyte, of one, and of up to four. */
+    /** Cookie size classes by return URL length: about 0.5 KB, 1 KB and up to 4 KB. */
     private enum Size {
         SHORT(0, 20, 120),
         LONG(20, 4, 400),
@@ -31,7 +31,7 @@ final class LoginStates {
 
     private final AtomicInteger next = new AtomicInteger((int) System.nanoTime());
 
-    /** @param returnTo the page that is wanted */
+    /** @param returnTo the page to return to */
     String next(String returnTo) {
         for (Size size : Size.values()) {
             if (returnTo.length() <= size.most) {

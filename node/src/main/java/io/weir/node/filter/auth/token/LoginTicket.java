@@ -7,18 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A login under way: what binds the issuer's answer to the browser that asked for it. It is in a sealed cookie of that
- * browser, so any node can go on with it.
+ * Binds the issuer's response to the browser that started the login. Stored in a sealed cookie, so that any node can
+ * finish the flow.
  *
- * @param state comes back with the answer (RFC 6749 §10.12)
- * @param nonce comes back in the ID token (OpenID Connect Core §15.5.2)
- * @param verifier shows the issuer that who began also ends (RFC 7636)
- * @param callback where the issuer was told to send the browser back
- * @param returnTo what the browser wanted at first: path and query on this host
+ * @param state returned in the callback (RFC 6749 §10.12)
+ * @param nonce returned in the ID token (OpenID Connect Core §15.5.2)
+ * @param verifier the PKCE code verifier (RFC 7636)
+ * @param callback the redirect URI
+ * @param returnTo the original path and query on this host
  * @param startedSeconds Unix time
  */
 record LoginTicket(String state, String nonce, String verifier, String callback, String returnTo, long startedSeconds) {
-    /** Every release of the gateway knows a state by it. */
+    /** Every release recognizes a state by this length. */
     static final int STATE_LENGTH = 22;
 
     private static final String PURPOSE = "oidc-login";
@@ -44,7 +44,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
         return Base64.getUrlEncoder().withoutPadding().encodeToString(sealing.seal(PURPOSE, name, content));
     }
 
-    /** Null when it is none of ours, or not of this {@code state}. */
+    /** Null if it was not sealed by this cluster or has another {@code state}. */
     static @Nullable LoginTicket open(Sealing sealing, String name, String state, String value) {
         byte[] opened;
         try {
@@ -76,7 +76,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
         return String.valueOf(content.get(name));
     }
 
-    /** Never what it keeps secret. */
+    /** Omits the secrets. */
     @Override
     public String toString() {
         return "a login";

@@ -26,43 +26,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logins of browsers at one issuer (OpenID Connect Core §3.1: code flow, with PKCE): where a browser is sent, and what
- * becomes of the answer that it brings. Nothing is kept between the two but by the browser. Thread-safe, never blocks.
+ * The browser login flow for one issuer (OpenID Connect Core §3.1, code flow with PKCE). Only the browser holds state
+ * between redirect and callback. Thread-safe, never blocks.
  */
 public final class Logins {
     private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
     private static final int MAX_AT_ONCE = 1_000;
     /** How long a browser may take for a login. */
     public static final int GOOD_FOR_SECONDS = 600;
-    /** How long a browser remembers where it wanted to go; a login is good for less. */
+    /** How long the browser keeps the return URL; longer than the login is valid. */
     public static final int REMEMBERED_SECONDS = 3_600;
 
-    /** A browser that is to be sent to the issuer. */
+    /** The redirect and cookie that start a login. */
     public record Start(String location, String cookie, String value) {
-        /** Never the cookie. */
+        /** Omits the cookie. */
         @Override
         public String toString() {
             return "a login that begins";
         }
     }
 
-    /** What a browser brought back. */
+    /** The parameters of the callback. */
     public record Return(String state, String code, String issuer) {
-        /** Never the code. */
+        /** Omits the code. */
         @Override
         public String toString() {
             return "a response of an issuer";
         }
     }
 
-    /** What became of a login. */
+    /** The result of a login. */
     public sealed interface Ended {
         /**
          * @param cookie the session's value
          * @param returnTo path and query on this host
          */
         record In(String cookie, String returnTo) implements Ended {
-            /** Never the cookie. */
+            /** Omits the cookie. */
             @Override
             public String toString() {
                 return "a login that succeeded";
@@ -70,16 +70,16 @@ public final class Logins {
         }
 
         /**
-         * It is refused: not this browser's, or not what the issuer says.
+         * Rejected: it does not belong to this browser, or the issuer did not confirm it.
          *
-         * @param returnTo where the browser wanted to go, as far as that is known
+         * @param returnTo the original page, if known
          */
         record Failed(String returnTo) implements Ended {}
 
-        /** The browser came back too late; it may begin again. */
+        /** The login expired and may be restarted. */
         record Late(String returnTo) implements Ended {}
 
-        /** The issuer does not answer. */
+        /** The issuer is unavailable. */
         record Unknown() implements Ended {}
 
         Unknown UNKNOWN = new Unknown();
@@ -123,10 +123,10 @@ public final class Logins {
     }
 
     /**
-     * Asks the issuer anew about somebody whose session is {@link Sessions#isStale}.
+     * Refreshes a session for which {@link Sessions#isStale} is true.
      *
-     * @param then run on {@code loop}, once, never within this call: a new value for the session's cookie, with what is known
-     *     already where the issuer cannot be asked; empty: the issuer has ended it; null: the cookie stays as it is
+     * @param then runs once on {@code loop}, never within this call, with the new cookie value (with the old claims if
+     *     the issuer is unavailable), empty if the issuer ended the session, or null if the cookie is unchanged
      */
     public void refresh(SessionToken session, Replays replays, Executor loop, Consumer<@Nullable String> then) {
         refresh.refresh(session, replays, loop, refreshed -> then.accept(cookieAfter(session, refreshed)));
@@ -143,9 +143,9 @@ public final class Logins {
     }
 
     /**
-     * Ends a session on all nodes, with copies of its cookie and all that is open.
+     * Revokes a session on all nodes, including copies of its cookie and open connections.
      *
-     * @param by who ends it
+     * @param by the author of the revocation
      */
     public void end(SessionToken session, String by) {
         Instant forget =
@@ -158,9 +158,9 @@ public final class Logins {
     }
 
     /**
-     * Ends the sessions that the issuer names in a logout token (OpenID Connect Back-Channel Logout §2.5).
+     * Ends the sessions named in a logout token (OpenID Connect Back-Channel Logout §2.5).
      *
-     * @param then run on {@code loop}, once, maybe within this call: the status that the issuer is answered
+     * @param then runs once on {@code loop}, possibly within this call, with the response status
      */
     public void endSessions(byte[] logoutToken, Replays replays, Executor loop, IntConsumer then) {
         logouts.take(
@@ -175,12 +175,12 @@ public final class Logins {
                         }));
     }
 
-    /** Whether it is known where logins end; not so on a node that has just begun to ask the issuer. */
+    /** Whether the token endpoint has been discovered. */
     public boolean isReady() {
         return provider().flatMap(ProviderDocument::token).isPresent();
     }
 
-    /** Waits until more is known of the issuer; {@link KeySource#await}. */
+    /** Waits for discovery; see {@link KeySource#await}. */
     public boolean await(Executor loop, Runnable then) {
         return source.await(loop, then);
     }
@@ -190,10 +190,10 @@ public final class Logins {
     }
 
     /**
-     * Where a browser is sent to log in; null while nothing is known of the issuer.
+     * Starts a login; null until discovery has completed.
      *
-     * @param base how the browser reached this host
-     * @param returnTo path and query where it is sent afterwards, on this host
+     * @param base the external scheme and authority
+     * @param returnTo the path and query to return to on this host
      */
     public @Nullable Start start(String base, String returnTo) {
         Optional<URI> endpoint = provider().flatMap(ProviderDocument::authorization);
@@ -215,7 +215,7 @@ public final class Logins {
                 with(endpoint.get(), query), cookie(ticket.state()), ticket.sealed(sealing, name(ticket.state())));
     }
 
-    /** A page whose address is too long for a cookie is left without its query, or for the first one. */
+    /** A return URL too long for a cookie loses its query, or falls back to the root. */
     private LoginTicket ticket(String callback, String returnTo) {
         int query = returnTo.indexOf('?');
         List<String> pages = List.of(returnTo, query < 0 ? "/" : returnTo.substring(0, query), "/");
@@ -229,13 +229,13 @@ public final class Logins {
         return Objects.requireNonNull(ticket);
     }
 
-    /** Whether it looks like one of ours. */
+    /** Whether the text has the format of a generated state. */
     public static boolean isState(String text) {
         return text.length() == LoginTicket.STATE_LENGTH
                 && text.chars().allMatch(c -> c == '-' || c == '_' || (c < 0x7f && Character.isLetterOrDigit(c)));
     }
 
-    /** The cookie of a login under way: several tabs have several. */
+    /** The cookie name for a login in progress; each tab has its own. */
     public String cookie(String state) {
         return policy.session().cookie() + "-" + state.substring(0, LoginStates.NAME_LENGTH);
     }
@@ -268,10 +268,10 @@ public final class Logins {
     }
 
     /**
-     * Goes on with what a browser brought back.
+     * Completes a login from the callback.
      *
-     * @param cookie the value of the cookie of {@link #cookie}
-     * @param then run on {@code loop}, once, where the answer is null
+     * @param cookie the value of the cookie named by {@link #cookie}
+     * @param then runs once on {@code loop} if this returns null
      */
     public @Nullable Ended end(Return brought, String cookie, Executor loop, Consumer<Ended> then) {
         LoginTicket ticket = LoginTicket.open(sealing, name(brought.state), brought.state, cookie);
@@ -299,7 +299,7 @@ public final class Logins {
         }
     }
 
-    /** Where a browser is sent after its session was ended here: to end the issuer's too, if it says where. */
+    /** The redirect after logout: the issuer's end-session endpoint, if it has one. */
     public String afterLogout(String base) {
         return provider()
                 .flatMap(ProviderDocument::endSession)

@@ -18,17 +18,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Ends sessions here when their issuer says that its own have ended (OpenID Connect Back-Channel Logout 1.0). Thread-safe,
- * never blocks.
- */
+/** Ends sessions on notification by their issuer (OpenID Connect Back-Channel Logout 1.0). Thread-safe, never blocks. */
 final class LogoutTokens {
-    /** What became of a token. */
     enum Result {
         DONE,
-        /** It is none of this issuer for this client, or came before. */
+        /** Not a logout token from this issuer for this client, or a replay. */
         BAD,
-        /** It cannot be found out, or the sessions cannot be ended now. */
+        /** The token cannot be checked or the sessions cannot be ended now. */
         UNKNOWN
     }
 
@@ -73,7 +69,7 @@ final class LogoutTokens {
         });
     }
 
-    /** §2.6, beyond what holds for every token of the issuer. */
+    /** The checks of §2.6 that are specific to logout tokens. */
     private static boolean isLogout(Map<String, Object> claims) {
         return claims.get("events") instanceof Map<?, ?> events
                 && events.get(EVENT) instanceof Map<?, ?>

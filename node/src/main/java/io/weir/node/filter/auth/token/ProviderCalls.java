@@ -20,8 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * Asks identity providers, with the trust and the secrets of a policy. Those are read for each call, so that they can be
- * rotated. Never blocks; answers that are not 200 are failures, which show neither what was sent nor what came.
+ * Calls identity providers with a policy's CAs and secrets, which are reread for each call to allow rotation. Any
+ * status but 200 is a failure, reported without request or response content. Never blocks.
  */
 final class ProviderCalls {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -31,7 +31,7 @@ final class ProviderCalls {
     private final Secrets secrets;
     private final Executor workers;
 
-    /** Who the gateway is at a provider. */
+    /** The gateway's client credentials. */
     record Client(String id, SecretRef secret) {}
 
     /** @param workers where files are read */
@@ -41,7 +41,7 @@ final class ProviderCalls {
         this.workers = workers;
     }
 
-    /** The answer as it is, whatever its status. */
+    /** Returns the response whatever its status. */
     CompletionStage<HttpCalls.Reply> send(HttpCalls.Call call, Optional<SecretRef> trust) {
         return trusted(trust)
                 .thenCompose(those -> calls.send(new HttpCalls.Call(
@@ -82,7 +82,7 @@ final class ProviderCalls {
         return reply;
     }
 
-    /** An answer that is none. */
+    /** A response with an unexpected status. */
     private static final class BadStatus extends IOException {
         private static final long serialVersionUID = 1L;
         private final int status;
@@ -93,7 +93,7 @@ final class ProviderCalls {
         }
     }
 
-    /** Whether the provider said that what was asked for is wrong (RFC 6749 §5.2), rather than nothing. */
+    /** Whether the provider rejected the request (RFC 6749 §5.2), as opposed to being unavailable. */
     static boolean isRefusal(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof BadStatus bad && bad.status == 400;

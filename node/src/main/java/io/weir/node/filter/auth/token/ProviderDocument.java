@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What an issuer says about itself (OpenID Connect Discovery §3), as far as it is of use.
+ * The relevant parts of an issuer's metadata (OpenID Connect Discovery §3).
  *
- * @param keys where its keys are
+ * @param keys the JWKS URL
  */
 record ProviderDocument(
         URI keys,
@@ -22,7 +22,7 @@ record ProviderDocument(
         Optional<URI> endSession) {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 
-    /** @throws IOException when it is none, or another issuer's (§4.3) */
+    /** @throws IOException if it is invalid or names another issuer (§4.3) */
     static ProviderDocument read(byte[] text, String issuer) throws IOException {
         Map<String, Object> document = StrictJson.object(text);
         if (document == null) {
@@ -40,7 +40,7 @@ record ProviderDocument(
                 uri(document, "end_session_endpoint"));
     }
 
-    /** Over TLS, or on this machine: whoever could change keys on their way could sign. */
+    /** Requires TLS or loopback: an attacker who could replace keys in transit could sign tokens. */
     private static Optional<URI> uri(Map<String, Object> document, String name) {
         if (!(document.get(name) instanceof String text)) {
             return Optional.empty();

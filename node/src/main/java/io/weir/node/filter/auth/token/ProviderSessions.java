@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The names by which sessions are revoked when their issuer says that its own have ended (OpenID Connect Back-Channel Logout
- * §2.4): by its session's id, or by the person. Hashes, so that they are of one length. Immutable.
+ * Revocation names for back-channel logout (OpenID Connect Back-Channel Logout §2.4), by the issuer's session id or by
+ * subject. Hashed to a fixed length. Immutable.
  */
 final class ProviderSessions {
     static final String ID = "sid";
@@ -30,9 +30,9 @@ final class ProviderSessions {
     }
 
     /**
-     * What is to be revoked. Where a session here does not know the issuer's id of it, all of the person's end.
+     * The names to revoke. Sessions without an issuer session id are revoked by subject.
      *
-     * @param sid and {@code subject}: empty where the issuer does not say it
+     * @param sid empty if the issuer sent none; likewise {@code subject}
      */
     List<String> ended(String sid, String subject) {
         List<String> names = new ArrayList<>();

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the tokens for the code that a browser brought back from its issuer (OpenID Connect Core §3.1.3), and holds them against
- * what the browser set out with. Thread-safe, never blocks.
+ * Exchanges an authorization code for tokens (OpenID Connect Core §3.1.3) and checks them against the login ticket.
+ * Thread-safe, never blocks.
  */
 final class Redemption {
     private static final Logger LOG = LoggerFactory.getLogger(Redemption.class);

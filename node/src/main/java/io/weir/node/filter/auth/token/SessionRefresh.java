@@ -29,16 +29,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the issuer anew about people who are logged in (RFC 6749 §6, OpenID Connect Core §12). Many issuers take a refresh token
- * once, and end the session when it comes again: of all requests with one cookie, on whichever nodes, one asks. Thread-safe,
- * never blocks.
+ * Refreshes sessions at the issuer (RFC 6749 §6, OpenID Connect Core §12). Many issuers end the session when a refresh
+ * token is reused, so only one request per cookie refreshes, across all nodes. Thread-safe, never blocks.
  */
 final class SessionRefresh {
-    /** What became of it. */
     sealed interface Refreshed {
         /** @param value of the session's cookie */
         record Anew(String value) implements Refreshed {
-            /** Never the cookie. */
+            /** Omits the cookie. */
             @Override
             public String toString() {
                 return "a session that was refreshed";
@@ -48,10 +46,10 @@ final class SessionRefresh {
         /** The issuer has ended it. */
         record Over() implements Refreshed {}
 
-        /** The issuer cannot be asked. */
+        /** The issuer is unavailable. */
         record Unknown() implements Refreshed {}
 
-        /** Another node asks, and may already have used up the refresh token that the session's cookie has. */
+        /** Another node is refreshing and may already have consumed the refresh token. */
         record Elsewhere() implements Refreshed {}
 
         Over OVER = new Over();
@@ -61,7 +59,7 @@ final class SessionRefresh {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_BYTES = 512 * 1024;
-    /** So long requests with the old cookie get the same answer. */
+    /** How long requests with the old cookie get the same result. */
     private static final long REMEMBERED_SECONDS = 30;
 
     private static final Duration QUIET = Duration.ofSeconds(10);
@@ -79,7 +77,7 @@ final class SessionRefresh {
             .maximumSize(MAX_REMEMBERED)
             .expireAfterWrite(Duration.ofSeconds(REMEMBERED_SECONDS))
             .build();
-    /** In monotonic nanoseconds: the issuer has just failed. */
+    /** The end of the backoff after an issuer failure, in monotonic nanoseconds. */
     private volatile long quietUntil;
 
     /** @param ended is given each session that the issuer ends */
@@ -120,7 +118,7 @@ final class SessionRefresh {
         }
     }
 
-    /** Another one after a while: whoever asked may be gone. */
+    /** The mark changes periodically, in case the refreshing node has died. */
     private Replays.Mark mark(String generation) {
         long now = clock.seconds();
         String id = "refresh\n" + generation + "\n" + now / REMEMBERED_SECONDS;
@@ -190,7 +188,7 @@ final class SessionRefresh {
         return value == null ? Refreshed.OVER : new Refreshed.Anew(value);
     }
 
-    /** Of the new ID token; where the issuer sends none, of its user info; null: it says nothing anew. */
+    /** The claims of the new ID token, or else from user info; null if there are no new claims. */
     private CompletionStage<@Nullable Map<String, Object>> claims(Map<String, Object> answer, Executor loop) {
         Optional<URI> userInfo = provider.get().flatMap(ProviderDocument::userInfo);
         if (answer.get("id_token") instanceof String idToken) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A login, as a browser's cookie has it. Thread-safe. */
+/** A login session decoded from its cookie. Thread-safe. */
 public final class SessionToken extends VerifiedToken {
     private final String id;
     private final long started;
@@ -16,22 +16,22 @@ public final class SessionToken extends VerifiedToken {
     private final List<String> names;
 
     /**
-     * What the session can be refreshed with.
+     * The session's refresh state.
      *
-     * @param checked when the issuer was asked last, Unix seconds; 0: it never is again
-     * @param refreshToken empty: the issuer gave none
+     * @param checked the last check with the issuer, in Unix seconds; 0 disables refresh
+     * @param refreshToken empty if none was issued
      */
     record Grant(long checked, String refreshToken) {
         static final Grant NONE = new Grant(0, "");
 
-        /** Never the token. */
+        /** Omits the token. */
         @Override
         public String toString() {
             return "a grant";
         }
     }
 
-    /** What this node has seen last of one session, in whichever cookie. */
+    /** The latest use of a session on this node, across all its cookies. */
     static final class Use {
         private final AtomicLong endSeconds = new AtomicLong();
 
@@ -41,9 +41,9 @@ public final class SessionToken extends VerifiedToken {
     }
 
     /**
-     * @param started when the login was, Unix seconds
-     * @param seen when the session was seen last, as the cookie says
-     * @param names by which its issuer may have ended it
+     * @param started the login time, in Unix seconds
+     * @param seen the last use recorded in the cookie
+     * @param names its back-channel logout names
      */
     SessionToken(
             byte[] hash,
@@ -70,13 +70,13 @@ public final class SessionToken extends VerifiedToken {
         return id;
     }
 
-    /** When the session is over unless it is used meanwhile: later cookies of it that this node sees move it. */
+    /** The expiry time, extended whenever this node sees a newer cookie of the session. */
     @Override
     public long endMillis() {
         return millis(use.endSeconds.get());
     }
 
-    /** Whether it was revoked itself, or its issuer has ended its own since the login. */
+    /** Whether it was revoked directly or by a back-channel logout after the login. */
     public boolean isRevoked(Revocations revocations) {
         if (revocations.isRevoked(Revocations.Kind.SESSION, id)) {
             return true;

@@ -20,15 +20,15 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions of browsers, kept by the browsers: a cookie has when the login was, when the session was seen last and what is
- * needed of the claims, sealed with a key that the nodes share. Thread-safe, never blocks.
+ * Client-side sessions. The cookie holds the login time, the last use and the required claims, sealed with a
+ * cluster-wide key. Thread-safe, never blocks.
  */
 public final class Sessions {
     /** Name of the claim with the session's own id. */
     static final String ID = "weir-session";
 
     private static final String PURPOSE = "oidc-session";
-    /** How long a session goes on with what its issuer said last, while that cannot be asked. */
+    /** How long a session keeps its old claims while the issuer is unavailable. */
     private static final long WITHOUT_ISSUER_SECONDS = 3_600;
 
     private static final int REMEMBERED = 16 * 1024;
@@ -36,7 +36,7 @@ public final class Sessions {
     /** Browsers keep cookies of 4096 bytes, with name and attributes. */
     public static final int MAX_PART_LENGTH = 3_900;
 
-    /** A listener takes heads of 32 KiB unless told otherwise, and clients send more than their session. */
+    /** The default head limit is 32 KiB, and requests have other headers too. */
     public static final int MAX_PARTS = 4;
 
     private static final int MAX_LENGTH = MAX_PARTS * MAX_PART_LENGTH;
@@ -46,14 +46,14 @@ public final class Sessions {
     private final Clock clock;
     private final long refreshSeconds;
     private final ProviderSessions provider;
-    /** Sealed for this policy: a cookie of another one does not open. */
+    /** Binds sealed cookies to this policy. */
     private final String name;
 
     private final TokenTable<SessionToken> remembered = new TokenTable<>(REMEMBERED);
     /** Sessions with hundreds of groups, some 100 KB each. */
     private final TokenTable<SessionToken> rememberedLong = new TokenTable<>(LONG_REMEMBERED);
 
-    /** While somebody is logged in with them, or has a connection open. */
+    /** Retained while a session token or an open connection refers to them. */
     private final Cache<String, SessionToken.Use> uses =
             Caffeine.newBuilder().weakValues().build();
 
@@ -70,7 +70,7 @@ public final class Sessions {
     }
 
     /**
-     * The session of a cookie's value, or null when it is none, or over.
+     * Opens a cookie value; null if it is invalid or expired.
      *
      * @param hash its SHA-256; copied
      */
@@ -94,7 +94,7 @@ public final class Sessions {
         }
     }
 
-    @SuppressWarnings("unchecked") // What was sealed here has only names for keys.
+    @SuppressWarnings("unchecked") // JSON object keys are strings.
     private @Nullable SessionToken remember(byte[] hash, Map<String, Object> session, TokenTable<SessionToken> table) {
         if (!(session.get("id") instanceof String id)
                 || !(session.get("started") instanceof Number started)
@@ -127,7 +127,7 @@ public final class Sessions {
         return token;
     }
 
-    /** Sessions of before the policy wanted them refreshed have none. */
+    /** Sessions created before refresh was enabled have no grant. */
     private SessionToken.Grant grant(Map<String, Object> session) {
         return refreshSeconds < Long.MAX_VALUE
                         && session.get("checked") instanceof Number checked
@@ -136,17 +136,17 @@ public final class Sessions {
                 : SessionToken.Grant.NONE;
     }
 
-    /** Whether the issuer is to be asked about it anew. */
+    /** Whether a refresh is due. */
     public boolean isStale(SessionToken session) {
         return session.checked() > 0 && clock.seconds() - session.checked() >= refreshSeconds;
     }
 
-    /** Whether that should have been so long ago that it cannot go on without an answer. */
+    /** Whether the refresh is so overdue that the session cannot continue without it. */
     public boolean isOutdated(SessionToken session) {
         return isStale(session) && clock.seconds() - session.checked() - refreshSeconds >= WITHOUT_ISSUER_SECONDS;
     }
 
-    /** A new value for the cookie when it is time for one, else null. */
+    /** A new cookie value if renewal is due, otherwise null. */
     public @Nullable String renewed(SessionToken session) {
         long now = clock.seconds();
         if (!terms.isRenewalDue(session.started(), session.seen(), now)) {
@@ -158,7 +158,7 @@ public final class Sessions {
         return seal(session.id(), session.started(), claims, session.grant());
     }
 
-    /** The cookie's value with what the issuer says now; null when it does not fit any more. */
+    /** The cookie value with refreshed claims; null if it is too large. */
     @Nullable
     String refreshed(SessionToken session, Map<String, Object> claims, String refreshToken) {
         long now = clock.seconds();
@@ -168,7 +168,7 @@ public final class Sessions {
         return seal(session.id(), session.started(), kept, new SessionToken.Grant(now, refreshToken));
     }
 
-    /** The cookie's value for a login that was just made; null when it does not fit into cookies. */
+    /** The cookie value for a new login; null if it is too large. */
     @Nullable
     String begin(Map<String, Object> claims, String refreshToken) {
         long now = clock.seconds();
@@ -186,7 +186,7 @@ public final class Sessions {
         }
         byte[] content = StrictJson.bytes(session);
         String value = sealed(content);
-        // Other releases of the gateway, which may run beside this one, read what fits as it is.
+        // Compress only when necessary, so that other releases in the cluster can read the cookie.
         String packed = value.length() > MAX_PART_LENGTH ? sealed(Packed.pack(content)) : value;
         return packed.length() > MAX_LENGTH ? null : packed;
     }
@@ -195,7 +195,7 @@ public final class Sessions {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(sealing.seal(PURPOSE, name, content));
     }
 
-    /** JSON objects in less space (RFC 1950), told apart by their first byte. */
+    /** Compresses JSON objects (RFC 1950). The first byte distinguishes them from plain JSON. */
     private static final class Packed {
         private static final int MAX = 256 * 1024;
 
@@ -214,7 +214,7 @@ public final class Sessions {
             return out.toByteArray();
         }
 
-        /** What is not packed stays as it is. */
+        /** Uncompressed content is returned unchanged. */
         static byte[] open(byte[] content) {
             if (content.length == 0 || content[0] == '{') {
                 return content;

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** JSON objects from others. A name that is there twice is refused: two readers could see different things (RFC 8725 §2.4). */
+/** Parses untrusted JSON objects. Rejects duplicate names, which parsers resolve differently (RFC 8725 §2.4). */
 final class StrictJson {
     private static final int MAX_DEPTH = 20;
     private static final int MAX_NUMBER_LENGTH = 40;
@@ -24,7 +24,7 @@ final class StrictJson {
                             .build())
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(DeserializationFeature.USE_LONG_FOR_INTS) // the only whole numbers that expressions know
+            .enable(DeserializationFeature.USE_LONG_FOR_INTS) // the only integer type in CEL
             .build();
 
     private StrictJson() {}
@@ -37,7 +37,7 @@ final class StrictJson {
         }
     }
 
-    /** Null when it is no such object. */
+    /** Null if the text is not a valid object. */
     static @Nullable Map<String, Object> object(byte[] text) {
         try {
             return MAPPER.readValue(text, OBJECT);

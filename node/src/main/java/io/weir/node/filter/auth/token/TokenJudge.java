@@ -5,47 +5,43 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether tokens are good, and remembers it. Thread-safe, never blocks. */
+/** Validates tokens and caches the results. Thread-safe, never blocks. */
 public interface TokenJudge {
-    /** Longer tokens are refused unread. */
+    /** Longer tokens are rejected without parsing. */
     int MAX_LENGTH = 16 * 1024;
 
-    /** What became of a token. */
     sealed interface Outcome {
         record Good(VerifiedToken token) implements Outcome {}
 
-        /** Clients are told no reason. */
+        /** The reason is not sent to clients. */
         record Bad(DenialReason reason) implements Outcome {}
 
-        /** It cannot be found out now: whoever knows does not answer, or there is too much to do. */
+        /** The token cannot be checked now: the issuer is unavailable or the node is overloaded. */
         record Unknown() implements Outcome {}
 
         Unknown UNKNOWN = new Unknown();
     }
 
     /**
-     * What is known about a token, or null when it has to be found out first. Allocates nothing.
+     * The cached token, or null if it must be verified. Allocates nothing.
      *
      * @param hash its SHA-256
      */
     @Nullable
     VerifiedToken known(byte[] hash);
 
-    /**
-     * Whether a token says that it is for whoever asks this judge; nothing of it is verified. What does not say whom it is for
-     * counts as meant.
-     */
+    /** Whether the unverified token claims to be for this validator. True if it names no recipient. */
     default boolean isMeant(byte[] token) {
         return true;
     }
 
     /**
-     * Finds out about a token that is not {@link #known}.
+     * Verifies a token that {@link #known} did not find.
      *
-     * @param hash its SHA-256; kept
-     * @param token kept
-     * @param then run on {@code loop}, once, where the answer is null
-     * @return null: the answer comes later
+     * @param hash its SHA-256; retained
+     * @param token retained
+     * @param then runs once on {@code loop} if this returns null
+     * @return null if the result is asynchronous
      */
     @Nullable
     Outcome verify(byte[] hash, byte[] token, Executor loop, Consumer<Outcome> then);

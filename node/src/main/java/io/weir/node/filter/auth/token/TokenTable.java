@@ -5,20 +5,19 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what is known about tokens, by their SHA-256, in a bounded space: sets of eight places; who was not asked for
- * since the last clearing of its set's marks makes room (the clock algorithm). Looking up takes no lock and allocates
- * nothing; two puts at the same moment may lose one, which is then made again. Thread-safe.
+ * A bounded, 8-way set-associative cache keyed by a token's SHA-256, with clock eviction. Lookups take no lock and
+ * allocate nothing. Concurrent puts may lose an entry, which is then recomputed. Thread-safe.
  */
 final class TokenTable<E extends TokenTable.Entry> {
     private static final int WAYS = 8;
 
-    /** Something that is known about one token. */
+    /** A cached result for one token. */
     abstract static class Entry {
         private final byte[] hash;
         private final long endSeconds;
         private volatile boolean used = true;
 
-        /** @param endSeconds Unix time after which it is of no use */
+        /** @param endSeconds the expiry in Unix time */
         Entry(byte[] hash, long endSeconds) {
             this.hash = hash;
             this.endSeconds = endSeconds;
@@ -34,7 +33,7 @@ final class TokenTable<E extends TokenTable.Entry> {
         setMask = size / WAYS - 1;
     }
 
-    /** What is known about the token of that hash, or null. */
+    /** The entry for this hash, or null. */
     @Nullable
     E find(byte[] hash) {
         int start = start(hash);

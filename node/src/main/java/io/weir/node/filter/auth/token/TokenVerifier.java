@@ -13,9 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether tokens of one issuer are good. What was found out is remembered: seen again, a token costs its hash and
- * a look-up. The first time its signature is checked on a worker, after waiting for keys where there are none. Thread-safe,
- * never blocks.
+ * Verifies the signed tokens of one issuer. A new token is checked on a worker, after waiting for keys if necessary; a
+ * cached one costs a hash and a lookup. Thread-safe, never blocks.
  */
 final class TokenVerifier implements TokenJudge {
     private static final int REMEMBERED = 32 * 1024;
@@ -24,7 +23,7 @@ final class TokenVerifier implements TokenJudge {
     private static final int REFUSALS_REMEMBERED = 4 * 1024;
     private static final long REFUSED_FOR_SECONDS = 60;
 
-    /** A token that was refused while the issuer had these keys. */
+    /** A token that was rejected under this key set. */
     private static final class Refusal extends TokenTable.Entry {
         private final KeySet keys;
         private final Outcome.Bad outcome;
@@ -36,7 +35,7 @@ final class TokenVerifier implements TokenJudge {
         }
     }
 
-    /** A token that is being looked at, and where the answer goes. */
+    /** A pending verification and its callback. */
     private record Question(byte[] hash, Jws token, Executor loop, Consumer<Outcome> then) {
         void answer(Outcome outcome) {
             then.accept(outcome);
@@ -57,7 +56,7 @@ final class TokenVerifier implements TokenJudge {
         this(source, algorithms, rules, workers, clock, MAX_LENGTH, REMEMBERED);
     }
 
-    /** For tokens that the issuer itself sends: they may be long, and come once. */
+    /** For tokens received directly from the issuer, which may be long and are used once. */
     static TokenVerifier ofIssuer(Keys source, TokenRules rules, BoundedWork workers, Clock clock) {
         return new TokenVerifier(source, Set.of(), rules, workers, clock, MAX_OF_ISSUER_LENGTH, MIN_REMEMBERED);
     }
@@ -108,7 +107,7 @@ final class TokenVerifier implements TokenJudge {
                 : attempt(new Question(hash, parsed, loop, then), true, true);
     }
 
-    /** @param mayAwait and {@code maySearch}: it has not waited for keys yet */
+    /** @param mayAwait true if it has not waited for keys yet; likewise {@code maySearch} */
     private @Nullable Outcome attempt(Question question, boolean mayAwait, boolean maySearch) {
         Jws token = question.token;
         KeySet keys = source.keys();
@@ -137,7 +136,7 @@ final class TokenVerifier implements TokenJudge {
         return taken ? null : Outcome.UNKNOWN;
     }
 
-    /** The issuer may have signed with a key that it published since this node asked it: nobody is told that such a token is wrong. */
+    /** The issuer may have published the key after the last fetch. Such a token is not reported as invalid. */
     private Outcome withoutKey(Jws token, KeySet keys) {
         Map<String, Object> claims = keys.misses(token.kid()) ? StrictJson.object(token.payload()) : null;
         Long issued = claims == null || !rules.isMeant(claims) ? null : Claims.seconds(claims.get("iat"));
@@ -178,7 +177,7 @@ final class TokenVerifier implements TokenJudge {
         }
         SignedToken token = new SignedToken(question.hash, claims, times, key, keys);
         if (!token.holdsAt(now)) {
-            // It will be good without anything being changed: not remembered.
+            // Not cached, because it will become valid.
             return new Outcome.Bad(DenialReason.TOKEN_NOT_YET_VALID);
         }
         verified.put(token, now);
@@ -191,10 +190,10 @@ final class TokenVerifier implements TokenJudge {
         return outcome;
     }
 
-    /** A token that is good because a key of its issuer signed it. Thread-safe. */
+    /** A token with a verified signature. Thread-safe. */
     private static final class SignedToken extends VerifiedToken {
         private final VerifyingKey key;
-        /** Those among which the key was found last. */
+        /** The last key set known to contain the key. */
         private volatile KeySet keys;
 
         SignedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Good times, VerifyingKey key, KeySet keys) {

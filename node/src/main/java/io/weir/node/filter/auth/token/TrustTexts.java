@@ -10,7 +10,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** Reads whose certificates are believed. */
+/** Reads trusted CA certificates. */
 final class TrustTexts {
     private TrustTexts() {}
 

@@ -4,13 +4,13 @@ import io.weir.node.decide.auth.TokenVerdict;
 import java.util.Collections;
 import java.util.Map;
 
-/** A token that is good at the times that it says. Thread-safe. */
+/** A verified token with its validity period. Thread-safe. */
 public class VerifiedToken extends TokenTable.Entry {
     private final Map<String, Object> claims;
     private final TokenVerdict.Good times;
     private volatile Seen seen = new Seen(new Object(), new Object(), 0);
 
-    /** What somebody concluded from the token when revocations had a certain version. */
+    /** A result derived from the token at one version of the revocation list. */
     private record Seen(Object by, Object conclusion, long version) {}
 
     VerifiedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Good times) {
@@ -19,7 +19,7 @@ public class VerifiedToken extends TokenTable.Entry {
         this.times = times;
     }
 
-    /** When the token is over, Unix milliseconds; {@link Long#MAX_VALUE}: it does not say. */
+    /** The expiry in Unix milliseconds; {@link Long#MAX_VALUE} if it has none. */
     public long endMillis() {
         return millis(times.untilSeconds());
     }
@@ -37,7 +37,7 @@ public class VerifiedToken extends TokenTable.Entry {
         return times.holdsAt(nowSeconds);
     }
 
-    /** What {@code by} concluded while revocations had that version, or {@code orElse}. Allocates nothing. */
+    /** The result that {@code by} cached at this revocation version, or {@code orElse}. Allocates nothing. */
     public final Object concluded(Object by, long version, Object orElse) {
         Seen last = seen;
         return last.by == by && last.version == version ? last.conclusion : orElse;

@@ -20,8 +20,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that signatures are checked with, and the only algorithms that it is for (RFC 8725 §3.1): which one is used is the
- * key's matter, not the token's, so that no public key is ever taken for a shared secret. Immutable, thread-safe.
+ * A verification key bound to its algorithms (RFC 8725 §3.1). The token cannot choose another, so a public key is never
+ * used as an HMAC secret. Immutable, thread-safe.
  */
 final class VerifyingKey {
     static final Set<String> RSA = Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
@@ -47,9 +47,9 @@ final class VerifyingKey {
     }
 
     /**
-     * @param kid empty: the key has no name and is tried for every token
-     * @param only the algorithm that it is published for; null: all that suit its type
-     * @return null when the key is too weak, or of a kind that is not for signatures we know
+     * @param kid if empty, the key is tried for every token
+     * @param only the algorithm it is published for; null for all that suit its type
+     * @return null if the key is too weak or of an unsupported type
      */
     static @Nullable VerifyingKey of(PublicKey key, String kid, @Nullable String only) {
         if (key instanceof RSAPublicKey rsa) {
@@ -115,7 +115,7 @@ final class VerifyingKey {
         return verifier.verify(header, token.signed(), token.signature());
     }
 
-    /** RFC 8037 §3.1. The library would need a further one for it; the JDK has it. */
+    /** RFC 8037 §3.1. Uses the JDK, because the JOSE library would need another dependency. */
     private static boolean verifyEd25519(EdECPublicKey key, Jws token) throws GeneralSecurityException {
         Signature signature = Signature.getInstance("Ed25519");
         signature.initVerify(key);
@@ -132,7 +132,7 @@ final class VerifyingKey {
         return kid.equals(name);
     }
 
-    /** Some microseconds: not worth another thread. */
+    /** Whether verification takes only microseconds and can run on the event loop. */
     boolean isQuick() {
         return quick;
     }
@@ -159,7 +159,7 @@ final class VerifyingKey {
         return Arrays.hashCode(material);
     }
 
-    /** A key may be a secret: nothing of it is shown. */
+    /** Omits the key material, which may be secret. */
     @Override
     public String toString() {
         return "a key for " + algorithms;

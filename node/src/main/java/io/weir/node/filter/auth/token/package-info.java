@@ -1,7 +1,7 @@
 /**
- * Tokens, logins and other deciders: credentials that involve other servers. Sees {@code state}, {@code decide} and the
- * contract of {@code filter.auth}. Open {@link io.weir.node.filter.auth.token.TokenJudge} first; what outlives
- * revisions (keys, verified tokens) is in {@link io.weir.node.filter.auth.token.IdentityProviders}.
+ * Credentials that involve other servers: tokens, OIDC logins and auth servers. Depends on {@code state}, {@code
+ * decide} and the interfaces of {@code filter.auth}. Start with {@link io.weir.node.filter.auth.token.TokenJudge};
+ * {@link io.weir.node.filter.auth.token.IdentityProviders} holds the keys and tokens that outlive revisions.
  */
 @NullMarked
 package io.weir.node.filter.auth.token;

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code Accept-Encoding} in a form in which equal wishes are spelled alike (RFC 9110 §12.5.3): each coding once, in order, with its
- * weight in thousandths where that is not all.
+ * Normalizes {@code Accept-Encoding} (RFC 9110 §12.5.3): each coding once, sorted, with its weight in thousandths
+ * unless it is the maximum.
  */
 public final class AcceptedCodings {
     private static final String ANY = "*";
@@ -15,7 +15,7 @@ public final class AcceptedCodings {
 
     private AcceptedCodings() {}
 
-    /** What is malformed stays as it is, behind a space: nothing else begins with one. */
+    /** Malformed input is returned after a space, with which no normalized value begins. */
     public static String normal(String text) {
         TreeMap<String, Integer> weights = new TreeMap<>();
         for (String item : text.toLowerCase(Locale.ROOT).split(",", -1)) {
@@ -32,7 +32,7 @@ public final class AcceptedCodings {
                 weights.put(today(coding), weight);
             }
         }
-        if (!weights.containsKey(ANY)) { // what is not listed is refused, but for what is not coded at all
+        if (!weights.containsKey(ANY)) { // unlisted codings are unacceptable, except identity
             weights.entrySet()
                     .removeIf(one -> one.getValue() == 0 && !one.getKey().equals(IDENTITY));
         }

@@ -6,16 +6,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts that a request asks for (RFC 9110 §14.1.2, §14.2). What is malformed, of another unit, or asks for too many parts, is
- * answered with the whole. Parts that overlap, or are so near to each other that what stands between parts would be longer, are one.
+ * The requested byte ranges (RFC 9110 §14.1.2, §14.2). A malformed header, another unit or too many ranges yield the
+ * whole body. Ranges are merged if they overlap or their gap is smaller than the multipart overhead.
  *
- * @param parts in the order in which they are asked for; one or more with {@link Kind#PARTS}
+ * @param parts in request order; at least one for {@link Kind#PARTS}
  */
 public record ByteRanges(Kind kind, List<Part> parts) {
-    /** More at once serve nobody but who wants to make work. */
+    /** More ranges are useful only for denial of service. */
     static final int MAX = 32;
 
-    /** About what a part of a {@code multipart/byteranges} costs. */
+    /** The approximate overhead of one {@code multipart/byteranges} part. */
     private static final int NEAR = 80;
 
     private static final String UNIT = "bytes=";
@@ -29,7 +29,7 @@ public record ByteRanges(Kind kind, List<Part> parts) {
         parts = List.copyOf(parts);
     }
 
-    /** How it is answered. */
+    /** The kind of response. */
     public enum Kind {
         /** 200. */
         WHOLE,
@@ -40,8 +40,8 @@ public record ByteRanges(Kind kind, List<Part> parts) {
     }
 
     /**
-     * @param start first byte
-     * @param end behind the last byte
+     * @param start inclusive
+     * @param end exclusive
      */
     public record Part(long start, long end) {
         public long length() {
@@ -57,12 +57,12 @@ public record ByteRanges(Kind kind, List<Part> parts) {
         }
     }
 
-    /** Whether it is of the one unit that is known here. */
+    /** Whether the unit is bytes, the only one supported. */
     public static boolean isKnown(String text) {
         return text.strip().toLowerCase(Locale.ROOT).startsWith(UNIT);
     }
 
-    /** @param length of the whole */
+    /** @param length of the complete body */
     public static ByteRanges parse(String text, long length) {
         if (!isKnown(text)) {
             return WHOLE;
@@ -85,7 +85,7 @@ public record ByteRanges(Kind kind, List<Part> parts) {
         return asked == 0 ? WHOLE : parts.isEmpty() ? NOWHERE : new ByteRanges(Kind.PARTS, parts);
     }
 
-    /** Takes the place of the first that it is near to, with all that it is near to. */
+    /** Merges the range with all nearby ones, at the position of the first. */
     private static void join(List<Part> parts, Part added) {
         Part all = added;
         int place = parts.size();
@@ -95,13 +95,13 @@ public record ByteRanges(Kind kind, List<Part> parts) {
                 all = new Part(Math.min(all.start, other.start), Math.max(all.end, other.end));
                 place = Math.min(place, i);
                 parts.remove(i);
-                i = -1; // what has grown may be near to what was left out before
+                i = -1; // the grown range may now reach an earlier one
             }
         }
         parts.add(Math.min(place, parts.size()), all);
     }
 
-    /** Null: malformed; empty: behind the end. */
+    /** Null if malformed; an empty range if beyond the end. */
     private static @Nullable Part part(String spec, long length) {
         int dash = spec.indexOf('-');
         if (dash < 0) {

@@ -5,14 +5,14 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What {@code Cache-Control} says, of a request or an answer (RFC 9111 §5.2, RFC 5861). What is said twice, or badly, counts in
- * its stricter sense (§4.2.1). Times are in seconds; {@link #ABSENT}: not said.
+ * A parsed request or response {@code Cache-Control} (RFC 9111 §5.2, RFC 5861). Duplicate or invalid directives get the
+ * stricter meaning (§4.2.1). Times are seconds, or {@link #ABSENT}.
  *
- * @param noCache without names of fields
- * @param isPrivate without names of fields
- * @param maxStale {@link #MAX}: however stale
- * @param noCacheFields lower case: not to be sent from the store without asking (§5.2.2.4)
- * @param privateFields lower case: not to be stored (§5.2.2.7)
+ * @param noCache the unqualified form
+ * @param isPrivate the unqualified form
+ * @param maxStale {@link #MAX} for any staleness
+ * @param noCacheFields lower-case headers not to serve without revalidation (§5.2.2.4)
+ * @param privateFields lower-case headers not to store (§5.2.2.7)
  */
 public record CacheControl(
         boolean noStore,
@@ -31,13 +31,13 @@ public record CacheControl(
         long staleIfError,
         Set<String> noCacheFields,
         Set<String> privateFields) {
-    /** The directive is not there. */
+    /** The directive is absent. */
     public static final long ABSENT = -1;
 
-    /** RFC 9111 §1.2.2: what does not fit counts as this. */
+    /** RFC 9111 §1.2.2: larger values are clamped to this. */
     public static final long MAX = 1L << 31;
 
-    /** Says nothing. */
+    /** No directives. */
     public static final CacheControl NONE = new Reader().done();
 
     public CacheControl {
@@ -45,14 +45,14 @@ public record CacheControl(
         privateFields = Set.copyOf(privateFields);
     }
 
-    /** @param text the values of all its lines, with commas between */
+    /** @param text all header values, joined by commas */
     public static CacheControl parse(String text) {
         Reader reader = new Reader();
         Directives.read(text, reader::add);
         return reader.done();
     }
 
-    /** Whether a stale answer may not be given, whoever would take it (§4.2.4). */
+    /** Whether serving stale is forbidden, even if the client accepts it (§4.2.4). */
     public boolean forbidsStale() {
         return noCache || mustRevalidate || proxyRevalidate || sMaxAge >= 0;
     }
@@ -136,7 +136,7 @@ public record CacheControl(
         }
     }
 
-    /** Reads a list of directives (RFC 9111 §5.2): names with values in either form, whatever is wrong about the rest. */
+    /** Parses a directive list (RFC 9111 §5.2) with token or quoted values, skipping malformed parts. */
     private static final class Directives {
         private final String text;
         private int at;
@@ -145,7 +145,7 @@ public record CacheControl(
             this.text = text;
         }
 
-        /** Told of each directive. */
+        /** Receives each directive. */
         interface Sink {
             /** @param value empty when there is none */
             void directive(String name, String value, boolean hasValue);
@@ -210,7 +210,7 @@ public record CacheControl(
             return value.toString();
         }
 
-        /** What is left of a directive that makes no sense. */
+        /** Skips the rest of a malformed directive. */
         private void toComma() {
             while (at < text.length() && text.charAt(at) != ',') {
                 if (text.charAt(at) == '"') {

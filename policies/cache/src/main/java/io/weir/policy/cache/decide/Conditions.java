@@ -2,21 +2,21 @@ package io.weir.policy.cache.decide;
 
 import io.weir.protocol.http.value.HttpDate;
 
-/** Conditions of requests, decided from a stored answer (RFC 9111 §4.3, RFC 9110 §13). */
+/** Evaluates conditional requests against a stored response (RFC 9111 §4.3, RFC 9110 §13). */
 public final class Conditions {
     private static final String WEAK = "W/";
 
-    /** RFC 9110 §8.8.2.2: a date that is so long before the answer says exactly which one it is. */
+    /** RFC 9110 §8.8.2.2: a modification date this long before the response is a strong validator. */
     private static final long STRONG_AFTER_SECONDS = 60;
 
     private Conditions() {}
 
     /**
-     * By what one answer of a URL is told from another.
+     * A response's validators.
      *
-     * @param etag empty: none
-     * @param lastModified {@link HttpDate#NONE}: not there
-     * @param date when it was made, or arrived
+     * @param etag empty if none
+     * @param lastModified {@link HttpDate#NONE} if absent
+     * @param date when it was generated or received
      */
     public record Validators(String etag, long lastModified, long date) {
         private boolean isDateStrong() {
@@ -25,10 +25,11 @@ public final class Conditions {
     }
 
     /**
-     * Whether a client's copy is what is stored. An entity tag counts before a date (RFC 9110 §13.2.2).
+     * Whether the client's copy matches the stored one. Entity tags take precedence over dates (RFC 9110 §13.2.2).
      *
-     * @param ifNoneMatch empty: not there
-     * @param ifModifiedSince {@link HttpDate#NONE}: not there; where what is stored has no date of its last change, the other stands in
+     * @param ifNoneMatch empty if absent
+     * @param ifModifiedSince {@link HttpDate#NONE} if absent; compared with the response date if there is no
+     *     modification date
      */
     public static boolean isUnchanged(String ifNoneMatch, long ifModifiedSince, Validators stored) {
         if (!ifNoneMatch.isEmpty()) {
@@ -70,7 +71,7 @@ public final class Conditions {
         return isWeak(etag) ? etag.substring(WEAK.length()) : etag;
     }
 
-    /** Whether the part that is asked for goes with what the client has: strongly (RFC 9110 §13.1.5, §14.2). */
+    /** Evaluates {@code If-Range} with strong comparison (RFC 9110 §13.1.5, §14.2). */
     public static boolean isSame(String ifRange, long ifRangeDate, Validators stored) {
         if (ifRange.isEmpty()) {
             return true;
@@ -82,8 +83,8 @@ public final class Conditions {
     }
 
     /**
-     * Whether a 304 is about what is stored, and was asked about (§4.3.4). A strong validator has to be the one that is stored; a 304
-     * without any can mean nothing else.
+     * Whether a 304 applies to the stored response being revalidated (§4.3.4). A strong validator must match; a 304
+     * without validators always applies.
      */
     public static boolean isConfirmed(Validators said, Validators stored) {
         if (!said.etag.isEmpty() && !stored.etag.isEmpty()) {

@@ -2,30 +2,30 @@ package io.weir.policy.cache.decide;
 
 import io.weir.protocol.http.value.HttpDate;
 
-/** How long an answer is fresh, and how old it is (RFC 9111 §4.2). All in seconds. */
+/** Freshness lifetime and age of a response (RFC 9111 §4.2), in seconds. */
 public final class Freshness {
-    /** §4.2.2: the usual part of the time since the last change. */
+    /** §4.2.2: the divisor for the time since the last modification. */
     private static final int HEURISTIC_PART = 10;
 
     private Freshness() {}
 
     /**
-     * What an answer says of its times.
+     * A response's date headers.
      *
-     * @param date when it was made; {@link HttpDate#NONE}: it does not say
-     * @param expires {@link HttpDate#NONE}: not there; what is malformed is in the past (§5.3)
+     * @param date {@link HttpDate#NONE} if absent
+     * @param expires {@link HttpDate#NONE} if absent; a malformed value counts as past (§5.3)
      */
     public record Times(long date, long expires, long lastModified) {}
 
     /**
-     * What a policy says where the answer is silent.
+     * Policy defaults for responses without explicit freshness.
      *
-     * @param mostHeuristic 0: nothing is fresh that does not say so
-     * @param negative how long errors are fresh that do not say so
+     * @param mostHeuristic 0 disables heuristic freshness
+     * @param negative the lifetime of error responses
      */
     public record Defaults(long mostHeuristic, long negative) {}
 
-    /** §4.2.1. {@code responseTime} stands in for a date that is not there. */
+    /** §4.2.1. {@code responseTime} replaces a missing date. */
     public static long lifetime(
             CacheControl control, boolean targeted, Times times, int status, long responseTime, Defaults defaults) {
         if (control.sMaxAge() >= 0) {
@@ -54,9 +54,9 @@ public final class Freshness {
     }
 
     /**
-     * §4.2.3: how old an answer was when it arrived. A backend whose clock is ahead makes it no younger than it says.
+     * §4.2.3: the age on arrival. An upstream clock that runs ahead cannot reduce it below the reported age.
      *
-     * @param ageValue what the field {@code Age} says, 0 without one
+     * @param ageValue the {@code Age} header, or 0
      */
     public static long initialAge(long ageValue, long date, long requestTime, long responseTime) {
         long apparent = date == HttpDate.NONE ? 0 : Math.max(0, responseTime - date);
@@ -64,7 +64,7 @@ public final class Freshness {
         return Math.min(CacheControl.MAX, Math.max(apparent, corrected));
     }
 
-    /** §5.1: a field that is malformed is ignored, of several the first counts. */
+    /** §5.1: a malformed header is ignored; of several values the first counts. */
     public static long ageValue(String text) {
         int comma = text.indexOf(',');
         String first = (comma < 0 ? text : text.substring(0, comma)).strip();

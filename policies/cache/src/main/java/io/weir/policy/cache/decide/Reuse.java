@@ -1,22 +1,22 @@
 package io.weir.policy.cache.decide;
 
-/** What is done with a stored answer (RFC 9111 §4, §5.2.1; RFC 5861). */
+/** Decides how a stored response may be used (RFC 9111 §4, §5.2.1; RFC 5861). */
 public enum Reuse {
-    /** It is sent. */
+    /** Serve it. */
     FRESH,
-    /** It is sent although it is stale: the client takes it. */
+    /** Serve it stale, as the client permits. */
     STALE,
-    /** It is sent although it is stale, and a new one is fetched beside. */
+    /** Serve it stale and refresh it in the background. */
     STALE_REFRESH,
-    /** The backend is asked first. */
+    /** Revalidate with the upstream first. */
     ASK,
-    /** The client wants nothing but what is stored, and that is not good enough: 504. */
+    /** The request is {@code only-if-cached} and the stored response is unusable: 504. */
     NOTHING;
 
     /**
-     * What is known of the stored answer now.
+     * The current state of the stored response.
      *
-     * @param age in seconds, as {@code lifetime}
+     * @param age in seconds, like {@code lifetime}
      */
     public record Stored(CacheControl control, long age, long lifetime) {
         long staleness() {
@@ -27,20 +27,20 @@ public enum Reuse {
             return lifetime > age;
         }
 
-        /** It would be sent to whoever does not say otherwise. */
+        /** Whether it can be served to a request without cache directives. */
         public boolean isGood() {
             return isFresh() && !control.noCache();
         }
     }
 
-    /** @param request with {@code Pragma} where {@code Cache-Control} is not there (§5.4) */
+    /** @param request derived from {@code Pragma} if {@code Cache-Control} is absent (§5.4) */
     public static Reuse of(CacheControl request, Stored stored) {
         Reuse found = unless(request, stored);
         return found == ASK && request.onlyIfCached() ? NOTHING : found;
     }
 
     private static Reuse unless(CacheControl request, Stored stored) {
-        // A client that reloads says max-age=0 and means it, also within the first second.
+        // A reload sends max-age=0, which must apply even within the first second.
         boolean tooOld = request.maxAge() == 0 || request.maxAge() > 0 && stored.age() > request.maxAge();
         boolean notLongEnough = request.minFresh() >= 0 && stored.lifetime() - stored.age() < request.minFresh();
         if (request.noCache() || stored.control().noCache() || tooOld || notLongEnough) {
@@ -58,12 +58,12 @@ public enum Reuse {
         return stored.staleness() <= stored.control().staleWhileRevalidate() ? STALE_REFRESH : ASK;
     }
 
-    /** RFC 5861 §4: the errors in place of which a stale answer may be sent. */
+    /** RFC 5861 §4: the errors that a stale response may replace. */
     public static boolean isFailure(int status) {
         return status == 500 || status >= 502 && status <= 504;
     }
 
-    /** Whether it may be sent because the backend cannot answer (RFC 5861 §4). */
+    /** Whether it may be served when the upstream fails (RFC 5861 §4). */
     public static boolean mayRescue(CacheControl request, Stored stored) {
         if (stored.isFresh()) {
             return !stored.control().noCache() && !request.noCache();

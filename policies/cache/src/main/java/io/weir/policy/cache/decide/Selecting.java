@@ -3,15 +3,15 @@ package io.weir.policy.cache.decide;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Fields of requests by which answers differ, in a form in which equal wishes are spelled alike (RFC 9111 §4.1). */
+/** Normalizes the request headers named by {@code Vary}, so that equivalent values match (RFC 9111 §4.1). */
 public final class Selecting {
     private Selecting() {}
 
     /**
-     * Only what is known to be a list loses the spaces around its commas, and only what is known to have no case its case.
+     * Strips spaces only from known lists, and folds case only for known case-insensitive headers.
      *
      * @param name lower case
-     * @param value of all lines; null: there is none, which is not the same as an empty one
+     * @param value all lines joined; null if absent, which differs from empty
      */
     public static String normal(String name, @Nullable String value) {
         if (value == null) {
@@ -26,7 +26,7 @@ public final class Selecting {
                 };
     }
 
-    /** Without spaces around commas and semicolons, but for those within quotes. Others are a part of what is said, if a bad one. */
+    /** Strips spaces around unquoted commas and semicolons. Other spaces are significant, even if invalid. */
     private static String plain(String list) {
         StringBuilder plain = new StringBuilder(list.length());
         boolean quoted = false;

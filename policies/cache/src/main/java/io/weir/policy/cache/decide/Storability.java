@@ -1,10 +1,10 @@
 package io.weir.policy.cache.decide;
 
-/** Whether an answer to a GET may be stored by a cache that many share (RFC 9111 §3). */
+/** Decides whether a shared cache may store a response to GET (RFC 9111 §3). */
 public final class Storability {
     private Storability() {}
 
-    /** What stands against it, in the words of {@code Cache-Status}. */
+    /** The decision, with its {@code Cache-Status} detail. */
     public enum Verdict {
         STORE(""),
         REQUEST_NO_STORE("request-no-store"),
@@ -29,11 +29,11 @@ public final class Storability {
     }
 
     /**
-     * What matters of an answer.
+     * The relevant properties of a response.
      *
-     * @param authorized it is for somebody who showed a credential
-     * @param setsCookie by a field that no directive takes out
-     * @param validator it can be asked whether it still holds
+     * @param authorized the request had a credential
+     * @param setsCookie it sets a cookie that no directive excludes
+     * @param validator it can be revalidated
      */
     public record Answer(
             int status,
@@ -44,7 +44,7 @@ public final class Storability {
             boolean variesByAnything,
             boolean validator) {}
 
-    /** @param lifetime as {@link Freshness#lifetime} has it */
+    /** @param lifetime from {@link Freshness#lifetime} */
     public static Verdict of(CacheControl request, Answer answer, long lifetime) {
         CacheControl control = answer.control();
         if (request.noStore()) {
@@ -73,7 +73,7 @@ public final class Storability {
         return answer.variesByAnything() ? Verdict.VARY_ANYTHING : useful(answer, lifetime);
     }
 
-    /** §3.5: what makes an answer to somebody who is known fit for others. */
+    /** §3.5: directives that allow sharing a response to an authenticated request. */
     public static boolean isForAll(CacheControl control) {
         return control.mustRevalidate() || control.isPublic() || control.sMaxAge() >= 0;
     }
@@ -89,7 +89,7 @@ public final class Storability {
         return told && reusable ? Verdict.STORE : Verdict.USELESS;
     }
 
-    /** RFC 9110 §15.1: statuses that may be fresh without saying so. */
+    /** RFC 9110 §15.1: heuristically cacheable statuses. */
     static boolean isHeuristic(int status) {
         return switch (status) {
             case 200, 203, 204, 206, 300, 301, 308, 404, 405, 410, 414, 501 -> true;
@@ -98,8 +98,8 @@ public final class Storability {
     }
 
     /**
-     * What is wrong with one request (its credentials, size, fields, or how many came before it) says nothing of the next for the same URL:
-     * whoever sends a bad one could have all others refused. RFC 6585 forbids to store 428, 429, 431 and 511.
+     * Errors specific to one request (credentials, size, headers, rate). Caching them would let one bad request deny
+     * the URL to all clients. RFC 6585 forbids storing 428, 429, 431 and 511.
      */
     private static boolean isAboutTheRequest(int status) {
         return switch (status) {
@@ -108,7 +108,7 @@ public final class Storability {
         };
     }
 
-    /** §5.2.2.3: whose rules for caches are known here. */
+    /** §5.2.2.3: statuses whose caching rules are implemented. */
     private static boolean isUnderstood(int status) {
         return isHeuristic(status) && status != 206 || status == 302 || status == 307;
     }

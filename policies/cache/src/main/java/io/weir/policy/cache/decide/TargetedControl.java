@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code CDN-Cache-Control} (RFC 9213): a dictionary of structured fields. One that is malformed or empty is as if it were not there;
- * otherwise it takes the place of {@code Cache-Control} and {@code Expires}.
+ * Parses {@code CDN-Cache-Control} (RFC 9213), a structured dictionary. It overrides {@code Cache-Control} and {@code
+ * Expires} unless it is empty or malformed.
  */
 public final class TargetedControl {
     private static final Set<String> SECONDS =
@@ -21,7 +21,7 @@ public final class TargetedControl {
 
     private TargetedControl() {}
 
-    /** Null: it is not to be looked at. */
+    /** Null if the header must be ignored. */
     public static @Nullable CacheControl parse(String text) {
         Map<String, Member> members = StructuredField.dictionary(text, Rules.LAST_KEY_COUNTS);
         if (members == null || members.isEmpty()) {
@@ -32,7 +32,7 @@ public final class TargetedControl {
         return reader.done();
     }
 
-    /** RFC 9213 §2.1: what is of another type than its directive has is not taken; where that would allow more, the stricter. */
+    /** RFC 9213 §2.1: a mistyped value is ignored or, if that would be more permissive, read strictly. */
     private static void add(CacheControl.Reader reader, String name, Member member) {
         Bare value = member instanceof Item item ? item.bare() : null;
         if (value != null && value.text().equals("?0")) {

@@ -1,4 +1,4 @@
-/** What a shared cache may store and answer with (RFC 9111, 5861, 9211, 9213), as plain functions. Open {@code Reuse} first. */
+/** Shared cache rules (RFC 9111, 5861, 9211, 9213) as pure functions. Start with {@code Reuse}. */
 @NullMarked
 package io.weir.policy.cache.decide;
 

@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.zip.CRC32C;
 
 /**
- * Until when the node that wrote a folder knew of all purges. Purges are kept for ten minutes; a node that was away for half of
- * that, or whose clock says that it comes from the future, cannot know, and believes nothing of what it finds.
+ * Records when the directory's writer last had all purges. Purges are kept for ten minutes. If the mark is older than
+ * half of that, or in the future, purges may have been missed and the content is discarded.
  */
 public final class Alive {
-    /** Clocks of nodes may differ by as much. */
+    /** The remaining five minutes allow for clock skew between nodes. */
     public static final Duration MAX_AWAY = Duration.ofMinutes(5);
 
     private static final Duration AHEAD = Duration.ofSeconds(5);
@@ -23,22 +23,22 @@ public final class Alive {
     private final Path file;
     private final String owner;
 
-    /** @param owner what the folder is for; what was written for something else is not believed */
+    /** @param owner identifies the policy; a mark written for another is ignored */
     public Alive(Path folder, String owner) {
         this.file = folder.resolve("alive");
         this.owner = owner;
     }
 
     /**
-     * What the node that wrote the folder said last.
+     * The last mark written.
      *
-     * @param millis when it knew of all purges; {@link Long#MIN_VALUE}: nothing that can be believed was said
-     * @param alone whether there was no other member then, which could purge without it
+     * @param millis when the node had all purges; {@link Long#MIN_VALUE} if there is no valid mark
+     * @param alone whether there was no other member that could purge without it
      */
     public record Mark(long millis, boolean alone) {
         static final Mark NONE = new Mark(Long.MIN_VALUE, false);
 
-        /** Whether all that was purged since is still known. */
+        /** Whether all later purges are still retained. */
         public boolean isRecent(long nowMillis) {
             return millis != Long.MIN_VALUE
                     && nowMillis - millis <= MAX_AWAY.toMillis()
@@ -62,7 +62,7 @@ public final class Alive {
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** From now on nothing that is there is believed. */
+    /** Invalidates the directory's content. */
     public void withdraw() throws IOException {
         Files.deleteIfExists(file);
     }

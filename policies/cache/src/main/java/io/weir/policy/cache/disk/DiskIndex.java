@@ -3,11 +3,11 @@ package io.weir.policy.cache.disk;
 import java.util.Arrays;
 
 /**
- * Where in the log the latest record of each key is, by the key's hash: open addressing in arrays of longs, some 32 bytes an
- * entry. In parts, each with a lock that is held for some tens of instructions; only what is not in memory is looked up here.
+ * Maps key hashes to the log position of their latest record. Open addressing in long arrays, about 32 bytes per entry.
+ * Striped, with very short lock hold times; consulted only on memory misses.
  */
 public final class DiskIndex {
-    /** Nothing is there. */
+    /** Not found. */
     public static final long NONE = -1;
 
     private static final int PARTS = 64;
@@ -30,12 +30,12 @@ public final class DiskIndex {
         part(hash).put(hash, place);
     }
 
-    /** Whether there was anything. */
+    /** Returns whether the key was present. */
     public boolean remove(long hash) {
         return part(hash).remove(hash);
     }
 
-    /** Drops what lies before; a segment that is gone need not be looked for entry by entry at once. */
+    /** Drops all positions below this one, so that a deleted segment needs no immediate per-entry removal. */
     public void dropBelow(long place) {
         for (Part part : parts) {
             part.dropBelow(place);
@@ -96,7 +96,7 @@ public final class DiskIndex {
             }
         }
 
-        /** What was put behind it because its place was taken moves up. */
+        /** Uses backward-shift deletion. */
         synchronized boolean remove(long hash) {
             int hole = find(hash);
             if (places[hole] == NONE) {

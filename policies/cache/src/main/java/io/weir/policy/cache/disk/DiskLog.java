@@ -20,12 +20,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records in the order in which they were written, in segments of one folder, of which the oldest goes when there is no more
- * room. What has been written is never changed: what no longer holds is said by a later record. A node that starts reads through
- * what is there once, without the bodies, and begins a new segment.
+ * An append-only log in the segment files of one directory. The oldest segment is deleted when space runs out. Later
+ * records supersede earlier ones. At startup the node scans all records, skipping bodies, and starts a new segment.
  *
- * <p>A record that is cut off at the end of a segment was being written when the node died; whoever reads through it goes on with
- * the next segment. Anything else that is not as it was written ends all belief: what followed might have been a purge.
+ * <p>A truncated record at the end of a segment is a write interrupted by a crash, and the scan continues with the next
+ * segment. Any other corruption invalidates the whole log, because a purge may have been lost.
  *
  * <p>One thread opens, appends and closes; any number read.
  */
@@ -43,13 +42,12 @@ public final class DiskLog implements AutoCloseable {
     private final Deque<Segment> inOrder = new ArrayDeque<>();
     private final AtomicLong bytes = new AtomicLong();
     private int last;
-    /** What was there when the node started is never appended to. */
+    /** Segments from earlier runs are never appended to. */
     private boolean begun;
 
-    /** A record that was found. */
     public record Found(int kind, byte[] meta, byte[] body) {}
 
-    /** Told of each record in order. */
+    /** Receives each record in order. */
     public interface Reader {
         void found(int kind, byte[] meta, long place) throws IOException;
     }
@@ -61,7 +59,11 @@ public final class DiskLog implements AutoCloseable {
         this.lockFile = lockFile;
     }
 
-    /** Takes the folder for this node alone. @throws IOException also when another has it */
+    /**
+     * Locks the directory exclusively.
+     *
+     * @throws IOException also if it is already locked
+     */
     public static DiskLog open(Path folder, long mostBytes) throws IOException {
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -73,7 +75,7 @@ public final class DiskLog implements AutoCloseable {
         try {
             lock = lockFile.tryLock();
         } catch (OverlappingFileLockException ofThisProcess) {
-            // Said below.
+            // Reported below.
         }
         if (lock == null) {
             lockFile.close();
@@ -92,7 +94,7 @@ public final class DiskLog implements AutoCloseable {
         }
     }
 
-    /** Deletes what is there. */
+    /** Deletes all segments. */
     public void dropAll() throws IOException {
         for (Segment segment : inOrder) {
             segment.close();
@@ -107,7 +109,7 @@ public final class DiskLog implements AutoCloseable {
         }
     }
 
-    /** Reads through all there is. False: it is not as it was written, and must be dropped. */
+    /** Scans the log. Returns false if it is corrupt and must be dropped. */
     public boolean read(Reader reader) throws IOException {
         int expected = -1;
         for (int number : numbers()) {
@@ -133,7 +135,7 @@ public final class DiskLog implements AutoCloseable {
                 return false;
             }
             if (at + header.length() > segment.length()) {
-                return true; // it was being written
+                return true; // an interrupted write
             }
             byte[] meta = segment.read(at + DiskRecord.HEADER, header.meta());
             if (meta == null || !header.isMeta(meta)) {
@@ -149,7 +151,7 @@ public final class DiskLog implements AutoCloseable {
         return (long) number << PLACE_BITS | at;
     }
 
-    /** Where it is, for {@link #read(long)}. What it takes the place of goes: the oldest segments. */
+    /** Returns the position for {@link #read(long)}. Deletes the oldest segments to make room. */
     public long append(int kind, byte[] meta, ByteBuffer... body) throws IOException {
         ByteBuffer header = DiskRecord.header(kind, meta, body);
         long length = (long) DiskRecord.HEADER + meta.length;
@@ -175,12 +177,12 @@ public final class DiskLog implements AutoCloseable {
         return segment;
     }
 
-    /** What is written from now on lies at this place or behind it. */
+    /** Returns the position at or after which all later records are written. */
     public long beginSegment() throws IOException {
         return place(begin().number(), 0);
     }
 
-    /** Whether the segment of that place is still there. */
+    /** Whether the segment of this position still exists. */
     public boolean has(long place) {
         return byNumber.containsKey((int) (place >>> PLACE_BITS));
     }
@@ -195,7 +197,7 @@ public final class DiskLog implements AutoCloseable {
         }
     }
 
-    /** Drops all segments but the one that is written to, which is a new one. */
+    /** Starts a new segment and drops all others. */
     public void dropOlder() throws IOException {
         begin();
         while (inOrder.size() > 1) {
@@ -203,14 +205,14 @@ public final class DiskLog implements AutoCloseable {
         }
     }
 
-    /** Drops all segments that lie before the one of this place. */
+    /** Drops all segments before the one with this position. */
     public void dropBelow(long place) throws IOException {
         while (oldestPlace() < place && inOrder.size() > 1) {
             dropOldest();
         }
     }
 
-    /** Null: it is gone, or not as it was written. */
+    /** Null if the record is deleted or corrupt. */
     public @Nullable Found read(long place) throws IOException {
         Segment segment = byNumber.get((int) (place >>> PLACE_BITS));
         if (segment == null) {
@@ -230,7 +232,7 @@ public final class DiskLog implements AutoCloseable {
         return new Found(header.kind(), meta, body);
     }
 
-    /** Everything before this place is gone. */
+    /** The oldest position still in the log. */
     public long oldestPlace() {
         Segment oldest = inOrder.peekFirst();
         return oldest == null ? Long.MAX_VALUE : place(oldest.number(), 0);
@@ -240,7 +242,7 @@ public final class DiskLog implements AutoCloseable {
         return bytes.get();
     }
 
-    /** So much may be in one record. */
+    /** The maximum record size. */
     public long mostOfARecord() {
         return mostBytes / 4;
     }

@@ -5,8 +5,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of the log: 28 bytes that say how long it is, then a part that is read when the node starts, then one that is read
- * only when it is wanted. Each of the three has a checksum, so that a length is never believed that was not written.
+ * A log record: a 28-byte header with the lengths, metadata read at startup, and a body read on demand. Each part has a
+ * checksum, so that a corrupt length is never used.
  */
 final class DiskRecord {
     static final int HEADER = 28;
@@ -41,7 +41,7 @@ final class DiskRecord {
         return (int) sum.getValue();
     }
 
-    /** Null: it is none. */
+    /** Null if the header is invalid. */
     static @Nullable Header read(ByteBuffer from) {
         boolean good = from.remaining() == HEADER
                 && from.getInt(0) == MAGIC
@@ -58,7 +58,7 @@ final class DiskRecord {
                 : null;
     }
 
-    /** @param meta its length, as {@code body} */
+    /** @param meta a length, like {@code body} */
     record Header(int kind, int meta, int body, int metaSum, int bodySum) {
         long length() {
             return (long) HEADER + meta + body;

@@ -52,7 +52,7 @@ final class Segment {
         return length;
     }
 
-    /** Where it begins. */
+    /** Returns the record's offset. */
     long append(ByteBuffer header, byte[] meta, ByteBuffer[] body) throws IOException {
         long at = length;
         ByteBuffer[] parts = new ByteBuffer[body.length + 2];
@@ -71,7 +71,7 @@ final class Segment {
         return at;
     }
 
-    /** Null: what is there is cut off, or there is nothing. */
+    /** Null if the range extends beyond the file. */
     byte @Nullable [] read(long at, int count) throws IOException {
         if (at + count > channel.size()) {
             return null;

@@ -1,4 +1,4 @@
-/** Stored answers on disk: a log of checksummed records in segments, and where in it each key's latest is. Open {@code DiskLog} first. */
+/** The disk cache: a segmented log of checksummed records and its index. Start with {@code DiskLog}. */
 @NullMarked
 package io.weir.policy.cache.disk;
 

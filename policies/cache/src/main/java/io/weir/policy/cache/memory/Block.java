@@ -3,13 +3,13 @@ package io.weir.policy.cache.memory;
 import java.nio.ByteBuffer;
 
 /**
- * What is in a slab about one of its blocks: its size with one bit for whether it is free, and the size of the block before it.
- * A free one has the addresses of two others where its bytes would be.
+ * The layout of a block header: its size with a free bit, and the previous block's size. A free block stores two
+ * free-list links in its payload.
  */
 final class Block {
     static final int HEADER = 8;
     static final int MIN = 32;
-    /** At the end of each slab, so that the last block has a neighbour that is never free. */
+    /** A sentinel at the end of each slab, so that the last block has a neighbour that is never free. */
     static final int END = 16;
 
     private static final int PREVIOUS = 4;

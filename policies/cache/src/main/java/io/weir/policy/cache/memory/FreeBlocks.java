@@ -6,15 +6,12 @@ import static io.weir.policy.cache.memory.Slabs.at;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/**
- * Blocks that nobody has, in lists by size: 16 for each power of two, and bits that say which lists have any. Guarded by the
- * slabs' lock.
- */
+/** Segregated free lists, 16 per power of two, with bitmaps of the non-empty ones. Guarded by the slabs' lock. */
 final class FreeBlocks {
     private static final int PARTS = 16;
     private static final int PART_BITS = 4;
     private static final int POWERS = 32;
-    /** So many of a list whose blocks may be too small are looked at, before one whose are all large enough. */
+    /** Blocks to try in the request's own size class before moving to one that always fits. */
     private static final int TRIES = 8;
 
     private final Slabs slabs;
@@ -52,7 +49,7 @@ final class FreeBlocks {
         return larger(list + 1);
     }
 
-    /** The first of the first list from this one on that has any. */
+    /** The head of the first non-empty list at or above this one. */
     private long larger(int list) {
         int power = list / PARTS;
         int there = parts[power] & -1 << list % PARTS;
@@ -82,7 +79,7 @@ final class FreeBlocks {
         powers |= 1 << list / PARTS;
     }
 
-    /** Takes it out of its list; its size. */
+    /** Unlinks the block and returns its size. */
     int remove(long block) {
         ByteBuffer slab = slabs.slab(block);
         int size = Block.size(slab, at(block));

@@ -2,11 +2,11 @@ package io.weir.policy.cache.memory;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
-/** Counts those who hold something, the first of whom is its maker. When the last one leaves it is gone for good. */
+/** Atomic reference counting. The creator holds the first reference; a count of zero is final. */
 public final class Holding {
     private Holding() {}
 
-    /** False: it is gone. */
+    /** Returns false if already freed. */
     public static <T> boolean take(AtomicIntegerFieldUpdater<T> holders, T of) {
         for (int count = holders.get(of); count > 0; count = holders.get(of)) {
             if (holders.compareAndSet(of, count, count + 1)) {
@@ -16,7 +16,7 @@ public final class Holding {
         return false;
     }
 
-    /** True: that was the last one, who clears up. */
+    /** Returns true for the last reference, whose holder must free the object. */
     public static <T> boolean leave(AtomicIntegerFieldUpdater<T> holders, T of) {
         int left = holders.decrementAndGet(of);
         if (left < 0) {

@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body that is too large for one block: pieces of one size, the last one shorter. It is held by whoever made it, and by
- * those who send it; the blocks are given back when nobody holds it any more. Thread-safe once it is made.
+ * A body too large for one block, stored in equal chunks and a shorter last one. Reference-counted by its creator and
+ * senders. Thread-safe after construction.
  */
 public final class Pieces implements StoredBody {
     private static final AtomicIntegerFieldUpdater<Pieces> HOLDERS =
             AtomicIntegerFieldUpdater.newUpdater(Pieces.class, "holders");
-    /** What a loop hands to a connection at a time; a slab has some. */
+    /** The amount written to a connection at a time; several fit in a slab. */
     private static final int PIECE = 64 * 1024;
 
     private static final int OF_A_SLAB = 4;
@@ -22,7 +22,7 @@ public final class Pieces implements StoredBody {
     private final long[] blocks;
     private final long length;
 
-    @SuppressWarnings("UnusedVariable") // by HOLDERS
+    @SuppressWarnings("UnusedVariable") // accessed through HOLDERS
     private volatile int holders = 1;
 
     private Pieces(Slabs slabs, int pieceBytes, long[] blocks, long length) {
@@ -32,7 +32,7 @@ public final class Pieces implements StoredBody {
         this.length = length;
     }
 
-    /** With the bytes of {@code body}, which somebody holds; null: there is no room. */
+    /** Copies {@code body}, which must be retained. Null if memory is full. */
     public static @Nullable Pieces of(Slabs slabs, StoredBody body) {
         int piece = Math.min(PIECE, slabs.largestBlock() / OF_A_SLAB & -16);
         int count = (int) ((body.length() + piece - 1) / piece);
@@ -65,7 +65,7 @@ public final class Pieces implements StoredBody {
         }
     }
 
-    /** Bytes that it takes of slabs. */
+    /** The slab memory it occupies. */
     public long taken() {
         long last = length - (long) pieceBytes * (blocks.length - 1);
         return (long) Slabs.taken(pieceBytes) * (blocks.length - 1) + Slabs.taken((int) last);
@@ -96,7 +96,7 @@ public final class Pieces implements StoredBody {
         }
     }
 
-    /** Whether it is of these slabs: then it can be shared and need not be copied. */
+    /** Whether it lives in these slabs and can be shared without copying. */
     public boolean isOf(Slabs of) {
         return slabs == of;
     }

@@ -9,13 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Blocks of memory outside of the heap, cut from slabs, of which there are only so many. Two-level segregated fit (M. Masmano et
- * al., "TLSF: a new dynamic memory allocator for real-time systems", 2004): to take and to give back a block takes constant
- * time, neighbours that are free become one, and a block costs eight bytes and what rounding to 8 adds. A slab that is free as a
- * whole goes back to the system, but for one.
+ * An off-heap allocator over a bounded number of slabs. Uses two-level segregated fit (M. Masmano et al., "TLSF: a new
+ * dynamic memory allocator for real-time systems", 2004): allocating and freeing take constant time, adjacent free
+ * blocks are merged, and the overhead is eight bytes plus rounding to 8. Empty slabs are returned to the system, except
+ * one.
  *
- * <p>A block is known by an address: the number of its slab, and where in it the block's bytes begin. Taking and giving back
- * takes a lock, for some tens of instructions; reading does not. Thread-safe.
+ * <p>An address consists of the slab number and the payload offset. Allocating and freeing take a lock for some tens of
+ * instructions; reading does not. Thread-safe.
  */
 public final class Slabs {
     /** No block. */
@@ -35,28 +35,28 @@ public final class Slabs {
     private boolean full;
     private long used;
 
-    /** @param most bytes of all slabs together; at least 64 KiB */
+    /** @param most the total capacity in bytes; at least 64 KiB */
     public Slabs(long most) {
         slabBytes = (int) Math.max(MIN_SLAB, Math.min(MAX_SLAB, most / SLABS_AT_LEAST & -1024));
         mostSlabs = (int) Math.min(Integer.MAX_VALUE / 2, Math.max(1, most / slabBytes));
     }
 
-    /** The largest block there can be, in bytes that it holds. */
+    /** The maximum payload of a block. */
     public int largestBlock() {
         return slabBytes - Block.END - Block.HEADER;
     }
 
-    /** What a block that holds so many bytes takes. */
+    /** The block size for this payload, including overhead. */
     public static int taken(int bytes) {
         return Math.max(Block.MIN, bytes + Block.HEADER + 7 & -8);
     }
 
-    /** What the block at this address takes; only while it is held. */
+    /** The size of the block, which must still be allocated. */
     public int taken(long address) {
         return Block.size(slab(address), at(address) - Block.HEADER);
     }
 
-    /** A block that holds so many bytes, or {@link #NONE}: there is no room. */
+    /** Allocates a block; {@link #NONE} if memory is full. */
     public synchronized long take(int bytes) {
         int size = taken(bytes);
         if (bytes > largestBlock()) {
@@ -83,7 +83,7 @@ public final class Slabs {
         return block + Block.HEADER;
     }
 
-    /** Gives a block back; nobody may read it any more. */
+    /** Frees a block, which must not be read afterwards. */
     public synchronized void giveBack(long address) {
         long block = address - Block.HEADER;
         ByteBuffer slab = slab(block);
@@ -152,7 +152,7 @@ public final class Slabs {
         }
     }
 
-    /** The slab in which the block is; read and written at {@link #at}, by those who hold the block. */
+    /** The block's slab. Its holders read and write at {@link #at}. */
     public ByteBuffer slab(long address) {
         ByteBuffer slab = slabs[(int) (address >>> 32)];
         if (slab == null) {
@@ -161,12 +161,12 @@ public final class Slabs {
         return slab;
     }
 
-    /** Where in its slab the block begins. */
+    /** The block's offset in its slab. */
     public static int at(long address) {
         return (int) address;
     }
 
-    /** Bytes of all blocks that are taken. */
+    /** The total size of allocated blocks. */
     public synchronized long used() {
         return used;
     }
@@ -176,7 +176,7 @@ public final class Slabs {
         return (long) slabCount * slabBytes;
     }
 
-    /** Gives all slabs back to the system; there must be no blocks. False: there are. */
+    /** Frees all slabs. Returns false if blocks are still allocated. */
     public synchronized boolean close() {
         if (used > 0) {
             return false;
@@ -192,7 +192,7 @@ public final class Slabs {
         return true;
     }
 
-    /** Gives the memory of a direct buffer back now; where the JDK does not let us, its collector does later. */
+    /** Frees a direct buffer immediately if the JDK allows it; otherwise the garbage collector does. */
     private static final class Freeing {
         private static final @Nullable Object UNSAFE;
         private static final @Nullable Method CLEAN;

@@ -1,4 +1,4 @@
-/** Memory outside of the heap for what is stored: slabs, blocks in them, bodies of several blocks. Open {@code Slabs} first. */
+/** Off-heap cache memory: slabs, blocks and multi-block bodies. Start with {@code Slabs}. */
 @NullMarked
 package io.weir.policy.cache.memory;
 

@@ -1,6 +1,6 @@
 package io.weir.policy.graphql.decide;
 
-/** A fragment contains itself: what asks for it asks for anything without an end. */
+/** A fragment includes itself, which would make the query infinite. */
 public final class CircularFragments extends Exception {
     private static final long serialVersionUID = 1;
 

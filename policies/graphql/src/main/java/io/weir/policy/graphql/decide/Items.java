@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How many items a field is asked for.
+ * The number of items requested from a field.
  *
- * @param fixed the most that is written in the query itself; 1 where nothing is
- * @param variables that say so, too
+ * @param fixed the largest literal in the query; 1 if none
+ * @param variables variables that also set the count
  */
 public record Items(long fixed, List<Variable> variables) {
     public static final Items ONE = new Items(1, List.of());
@@ -17,22 +17,22 @@ public record Items(long fixed, List<Variable> variables) {
     }
 
     /**
-     * A variable of the query.
+     * A query variable.
      *
-     * @param number whether it is the number itself; else a number may be within it
+     * @param number whether it is the count itself, rather than a value that may contain one
      */
     public record Variable(String name, boolean number) {}
 
-    /** What a request gives for variables. */
+    /** A request's variable values. */
     public interface Given {
-        /** How many items the variable asks for; 0 where its value says none; negative: it was not given. */
+        /** The item count in the variable; 0 if it has none, negative if the variable is absent. */
         long items(Variable variable);
     }
 
     /**
      * At least 1.
      *
-     * @param standing how many items what stands for variables asks for, by their names
+     * @param standing item counts from variable defaults, by name
      */
     long of(Given given, Map<String, Long> standing) {
         long most = fixed;

@@ -8,10 +8,10 @@ import java.util.Map;
 /**
  * One operation of a query.
  *
- * @param name empty where it has none
- * @param depth fields within one another
- * @param standing how many items what stands for variables that are not given asks for
- * @param introspects whether it asks for {@code __schema} or {@code __type}
+ * @param name empty if anonymous
+ * @param depth the field nesting depth
+ * @param standing item counts from variable defaults
+ * @param introspects whether it selects {@code __schema} or {@code __type}
  */
 public record Operation(
         String name, Kind kind, Selection selection, Map<String, Long> standing, int depth, boolean introspects) {
@@ -19,7 +19,6 @@ public record Operation(
         standing = Map.copyOf(standing);
     }
 
-    /** What operations do. */
     public enum Kind {
         QUERY,
         MUTATION,
@@ -33,7 +32,7 @@ public record Operation(
         return new Operation(name, kind, selection, standing, depth.of(selection), depth.introspects());
     }
 
-    /** How deep selections are; each fragment is looked at once, so the time is that of reading the query. One operation. */
+    /** Computes one operation's depth in linear time, visiting each fragment once. */
     private static final class Depth {
         private static final int BEGUN = -1;
 

@@ -7,36 +7,32 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What requests may ask for.
+ * Limits on GraphQL requests.
  *
- * @param depth fields within one another
- * @param cost of all operations of a request together
- * @param introspection whether the schema may be asked for
+ * @param depth the maximum field nesting
+ * @param cost the maximum for all operations of a request
+ * @param introspection whether schema queries are allowed
  */
 public record QueryLimits(int depth, long cost, boolean introspection) {
-    /**
-     * An operation that a request asks for.
-     *
-     * @param variables what the request gives
-     */
+    /** A requested operation with its variable values. */
     public record Asked(Operation operation, Items.Given variables) {}
 
-    /** What there is to say about a request. */
+    /** The result of checking a request. */
     public sealed interface Verdict {}
 
-    /** All is as it may be. */
+    /** Within all limits. */
     public record Good() implements Verdict {}
 
-    /** Fields within one another, of one operation. */
+    /** An operation exceeds the depth limit. */
     public record TooDeep(int depth) implements Verdict {}
 
-    /** All operations together. */
+    /** The total cost exceeds the limit. */
     public record TooCostly(long cost) implements Verdict {}
 
-    /** It asks for the schema. */
+    /** The request queries the schema. */
     public record Introspection() implements Verdict {}
 
-    /** In time that is linear in the length of the operations. */
+    /** Runs in time linear in the size of the operations. */
     public Verdict judge(List<Asked> all) {
         long sum = 0;
         for (Asked asked : all) {
@@ -54,8 +50,8 @@ public record QueryLimits(int depth, long cost, boolean introspection) {
     }
 
     /**
-     * What an operation costs with the variables of one request: a field its own cost and that of what it is asked for, so often
-     * as it is asked for. Never overflows: it stays at {@link Long#MAX_VALUE}. One operation and request.
+     * Computes an operation's cost with one request's variables. A field costs its own weight plus its selection, times
+     * its item count. Saturates at {@link Long#MAX_VALUE}.
      */
     private static final class QueryCost {
         private final Map<Fragment, Long> known = new HashMap<>();

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What is asked for of one object. Fields of inline fragments are among its own: which of them the object has is known to the
- * backend alone, so all count.
+ * A selection set. Fields of all inline fragments are included, since only the backend can determine which apply.
  *
- * @param fragments the named ones that it spreads; each is there once for all who spread it
+ * @param fragments the named fragments it spreads; instances are shared between spreads
  */
 public record Selection(List<Field> fields, List<Fragment> fragments) {
     public static final Selection NOTHING = new Selection(List.of(), List.of());
@@ -20,16 +19,16 @@ public record Selection(List<Field> fields, List<Fragment> fragments) {
     /**
      * One field.
      *
-     * @param cost its own
-     * @param items how many of it are asked for
+     * @param cost excluding its selection
+     * @param items the requested count
      */
     public record Field(String name, long cost, Items items, Selection within) {}
 
-    /** Compared by identity: a query may name fragments that name others, twice each, thirty levels deep. */
+    /** Compared by identity, because nested spreads can make structural comparison exponential. */
     public static final class Fragment {
         private final Supplier<Selection> selection;
 
-        /** @param selection may be known later than whoever spreads the fragment */
+        /** @param selection lazy, since a fragment may be defined after its use */
         public Fragment(Supplier<Selection> selection) {
             this.selection = selection;
         }

@@ -11,12 +11,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what is bound to a method and a path. A tree of segments, in which the more definite branch is tried first: a text
- * before {@code *} before {@code **}, a verb before none. Every node is looked at once at most, so that a lookup takes no
- * longer than the table is large, whatever the path. Immutable.
+ * Looks up the binding for a method and path in a segment trie. More specific branches go first: a literal, then {@code
+ * *}, then {@code **}; a verb before none. Each node is visited at most once, so lookup time is bounded by the table
+ * size. Immutable.
  */
 public final class BindingTable<T> {
-    /** Stands for every method. */
+    /** Matches every method. */
     public static final String ANY_METHOD = "*";
 
     private final Node<T> root;
@@ -25,12 +25,12 @@ public final class BindingTable<T> {
         this.root = root;
     }
 
-    /** What a lookup comes to. */
+    /** The result of a lookup. */
     public sealed interface Lookup<T> {}
 
-    /** @param segments of the path, as they were sent, without the verb */
+    /** @param segments the raw path segments, without the verb */
     public record Found<T>(T value, PathTemplate template, List<String> segments) implements Lookup<T> {
-        /** What the variable of that index is, as it was sent. */
+        /** The raw value of the variable at this index. */
         public String variable(int index) {
             PathTemplate.Variable variable = template.variables().get(index);
             int to = variable.to() == PathTemplate.Variable.OPEN ? segments.size() : variable.to();
@@ -38,7 +38,7 @@ public final class BindingTable<T> {
         }
     }
 
-    /** @param allowed methods for which something is bound to the path, sorted; none: nothing is */
+    /** @param allowed the methods bound to the path, sorted; empty if the path is unknown */
     public record Missed<T>(List<String> allowed) implements Lookup<T> {}
 
     private record Entry<T>(String method, PathTemplate template, T value) {
@@ -153,7 +153,7 @@ public final class BindingTable<T> {
         private final Node<T> root = new Node<>();
         private final Map<String, T> known = new HashMap<>();
 
-        /** Answers what is bound to that method and those paths already, or null; then nothing is added. */
+        /** Adds a binding and returns null, or returns the conflicting binding and adds nothing. */
         public @Nullable T add(String method, PathTemplate template, T value) {
             T other = known.putIfAbsent(method + ' ' + template.shape(), value);
             if (other != null) {

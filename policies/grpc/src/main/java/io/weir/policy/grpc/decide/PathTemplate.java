@@ -24,37 +24,35 @@ public record PathTemplate(List<Segment> segments, String verb, List<Variable> v
         variables = List.copyOf(variables);
     }
 
-    /** One segment. */
     public sealed interface Segment {}
 
-    /** This one only. */
+    /** Matches exactly this text. */
     public record Literal(String text) implements Segment {}
 
-    /** Wildcards. */
     public enum Wild implements Segment {
         /** Any one segment, {@code *}. */
         ONE,
-        /** All that are left, be it none, {@code **}; only at the end. */
+        /** Zero or more remaining segments, {@code **}; only at the end. */
         REST
     }
 
     /**
-     * What is taken out of a path.
+     * A captured range of segments.
      *
-     * @param field names joined by dots
-     * @param from its first segment
-     * @param to behind its last one; {@link #OPEN}: the path's end
+     * @param field a dotted field path
+     * @param from inclusive
+     * @param to exclusive; {@link #OPEN} for the end of the path
      */
     public record Variable(String field, int from, int to) {
         public static final int OPEN = -1;
 
-        /** Whether slashes may be part of it, so that encoded ones mean something else. */
+        /** Whether the value may contain slashes, which then differ from encoded ones. */
         public boolean spansSegments() {
             return to != from + 1;
         }
     }
 
-    /** What is wrong with a template, and where in it. */
+    /** A template syntax error, with its position. */
     public static final class Malformed extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -67,7 +65,7 @@ public record PathTemplate(List<Segment> segments, String verb, List<Variable> v
         return new TemplateParser(text).template();
     }
 
-    /** Takes everything that is left of a path. */
+    /** Whether the template ends with {@code **}. */
     boolean isOpen() {
         return !segments.isEmpty() && segments.get(segments.size() - 1) == Wild.REST;
     }

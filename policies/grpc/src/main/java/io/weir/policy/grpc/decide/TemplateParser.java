@@ -114,7 +114,7 @@ final class TemplateParser {
         return text.substring(start, at);
     }
 
-    /** What may stand in a segment as it is (RFC 3986 §3.3), but for what the grammar has a meaning for. */
+    /** Characters allowed unescaped in a segment (RFC 3986 §3.3), except those reserved by the grammar. */
     private static boolean isOfLiteral(char c) {
         return isOfName(c, true) || "-.~!$&'()+,;@".indexOf(c) >= 0;
     }

@@ -1,7 +1,4 @@
-/**
- * Which gRPC method a request of HTTP is for, by templates of google.api.http. Pure: no IO, clock, random or logger. Open
- * {@link BindingTable} first.
- */
+/** Maps HTTP requests to gRPC methods using google.api.http templates. Pure. Start with {@link BindingTable}. */
 @NullMarked
 package io.weir.policy.grpc.decide;
 

@@ -2,25 +2,25 @@ package io.weir.policy.transform.format;
 
 import io.weir.protocol.http.Problem;
 
-/** A body that cannot be read, changed or written; an outcome that is expected, so without a trace. */
+/** A body cannot be parsed, edited or serialized. An expected outcome, so it has no stack trace. */
 public final class BodyFault extends Exception {
     private static final long serialVersionUID = 1;
 
     private final transient Problem problem;
 
-    /** @param problem what a client is told whose body it is; of a backend's body its detail is told in a 502 */
+    /** @param problem returned for a request body; for a response body its detail goes into a 502 */
     public BodyFault(Problem problem) {
         super(problem.detail(), null, false, false);
         this.problem = problem;
     }
 
-    /** It is not what its media type says, or beyond what is read. */
+    /** The body does not match its media type, or exceeds a parser limit. */
     public static BodyFault malformed(String detail) {
         return new BodyFault(
                 Problem.of(400, "malformed-body", "The body cannot be read").withDetail(detail));
     }
 
-    /** It is good, but the other format has no way to say it. */
+    /** The body is valid but cannot be represented in the target format. */
     public static BodyFault unconvertible(String detail) {
         return new BodyFault(Problem.of(422, "not-convertible", "The body cannot be converted")
                 .withDetail(detail));

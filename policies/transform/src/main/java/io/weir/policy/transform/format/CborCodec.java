@@ -12,7 +12,10 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Map;
 
-/** CBOR (RFC 8949). Byte strings are texts in base64url (§6.1); numbers are integers, doubles, and where those are not exact, big ones. */
+/**
+ * CBOR (RFC 8949). Byte strings become base64url strings (§6.1). Numbers are written as integers or doubles, or as big
+ * numbers if those would be inexact.
+ */
 public final class CborCodec implements Codec {
     private static final CBORFactory FACTORY = CBORFactory.builder()
             .enable(CBORGenerator.Feature.ENCODE_USING_STANDARD_NEGATIVE_BIGINT_ENCODING)
@@ -20,7 +23,7 @@ public final class CborCodec implements Codec {
 
     private final int depth;
 
-    /** @param depth containers within one another */
+    /** @param depth the maximum nesting depth */
     public CborCodec(int depth) {
         this.depth = depth;
     }

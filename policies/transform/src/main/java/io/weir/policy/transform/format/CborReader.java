@@ -13,19 +13,19 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * Reads one item of CBOR (RFC 8949 §3). A length is held against what is there, and tags are counted, before anything is made of
- * them: the library's parser, which keeps a list of tags, takes gigabytes for a hundred thousand of them. One use.
+ * Parses one CBOR item (RFC 8949 §3). Checks lengths against the remaining input and limits tags before allocating; the
+ * library's parser needs gigabytes for a hundred thousand tags. Single use.
  */
 final class CborReader {
     private static final int MAX_TAGS = 16;
-    /** More than any number that is taken has. */
+    /** Longer than any accepted number. */
     private static final int MAX_NUMBER_LENGTH = 50;
 
     private static final int BYTES = 2;
     private static final int TEXT = 3;
     private static final int TAG = 6;
     private static final int BREAK = 0xff;
-    /** Of a length that is not told before. */
+    /** Marks an indefinite length. */
     private static final int OPEN = 31;
 
     private final byte[] body;
@@ -76,7 +76,7 @@ final class CborReader {
         }
     }
 
-    /** §3: the value itself, or of one to eight bytes. */
+    /** §3: either inline or in the next one to eight bytes. */
     private long argument(int more) throws BodyFault {
         return switch (more) {
             case 24 -> unsigned();
@@ -96,7 +96,7 @@ final class CborReader {
         return new BigInteger(Long.toUnsignedString(argument)).not().toString();
     }
 
-    /** A length of bytes or items, each of which has a byte at least. */
+    /** A byte or item count. Every item takes at least one byte. */
     private int length(int more) throws BodyFault {
         long length = argument(more);
         if (length < 0 || length > in.remaining()) {
@@ -168,7 +168,7 @@ final class CborReader {
         tree.close();
     }
 
-    /** A name is a text, or a whole number as one. */
+    /** A key is a string, or an integer converted to one. */
     private void member(int head) throws BodyFault {
         int more = head & 0x1f;
         tree.name(
@@ -181,7 +181,7 @@ final class CborReader {
         item(unsigned(), 0);
     }
 
-    /** Big numbers (§3.4.3, §3.4.4); of other tags what they are on. */
+    /** Decodes big numbers (§3.4.3, §3.4.4). Other tags yield their content. */
     private void tagged(long tag, int tags) throws BodyFault {
         if (tags > MAX_TAGS) {
             throw BodyFault.malformed("The body has more than " + MAX_TAGS + " tags on one item");
@@ -242,7 +242,7 @@ final class CborReader {
         tree.number(single ? Float.toString((float) value) : Double.toString(value));
     }
 
-    /** §D. */
+    /** A half-precision float (appendix D). */
     private void half(short bits) throws BodyFault {
         int exponent = bits >> 10 & 0x1f;
         int mantissa = bits & 0x3ff;

@@ -3,17 +3,18 @@ package io.weir.policy.transform.format;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * Reads and writes one format. A tree is of objects, arrays, texts, {@code IntNode}, {@code LongNode} and {@code DecimalNode},
- * truth values and null alone. Thread-safe; takes some 20 ns a byte, so larger bodies are no work for a loop.
+ * Parses and serializes one format. Trees contain only objects, arrays, strings, booleans, null, {@code IntNode},
+ * {@code LongNode} and {@code DecimalNode}. Takes about 20 ns per byte, so large bodies belong on a worker.
+ * Thread-safe.
  */
 public interface Codec {
     /**
      * @param body not modified
-     * @param charset as {@code Content-Type} has it, lower case; empty: it does not say
-     * @throws BodyFault when it is not what it should be
+     * @param charset from {@code Content-Type}, in lower case; empty if unspecified
+     * @throws BodyFault if the body is invalid
      */
     JsonNode read(byte[] body, String charset) throws BodyFault;
 
-    /** @throws BodyFault when the format has no way to say it */
+    /** @throws BodyFault if the format cannot represent the tree */
     byte[] write(JsonNode tree) throws BodyFault;
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** CSV (RFC 4180): the first record names the members, each other one is an object. */
+/** CSV (RFC 4180). The header row names the members, and each further row is an object. */
 public final class CsvCodec implements Codec {
     private final Transform.Csv form;
 
@@ -38,10 +38,10 @@ public final class CsvCodec implements Codec {
         return new CsvWriter(form.delimiter()).write(tree);
     }
 
-    /** Writes a list of objects as CSV (RFC 4180): a column for each name, in the order in which they come. One use. */
+    /** Writes a list of objects as CSV (RFC 4180), with columns in order of first appearance. Single use. */
     private static final class CsvWriter {
         private static final int MAX_COLUMNS = 1_000;
-        /** Objects that have few names in common would become a table of empty fields. */
+        /** Objects with few common names would expand into a huge, mostly empty table. */
         private static final long MAX_FIELDS = 8L << 20;
 
         private final char delimiter;
@@ -91,7 +91,7 @@ public final class CsvCodec implements Codec {
             return records;
         }
 
-        /** What is not there, and null, is an empty field; an empty text is in quotes. */
+        /** Missing and null values are empty fields; an empty string is quoted. */
         private void value(@Nullable JsonNode value, String name) throws BodyFault {
             if (value == null || value.isNull()) {
                 return;

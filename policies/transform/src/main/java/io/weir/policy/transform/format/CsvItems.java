@@ -9,24 +9,24 @@ import io.weir.policy.transform.Transform.Types;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The objects that the records of a CSV are, whose first one names the members. One body's. */
+/** Converts CSV rows to objects, named by the header row. One per body. */
 final class CsvItems implements ItemReader {
     private static final int MAX_COLUMNS = 1_000;
     private static final String SEPARATOR = "sep=";
 
-    /** An object takes as much as so many values in one. */
+    /** The cost of an object, counted in values. */
     private static final int OF_A_RECORD = 4;
 
-    /** Each record repeats all names: a long one and many short records would become more than any memory has. */
+    /** Every row repeats all names, so a long name and many short rows could exhaust memory. */
     private static final long MAX_NAMED = 8L << 20;
 
-    /** Where records come one by one, names may be so many times what has come, beyond that. */
+    /** When streaming, names may additionally take this multiple of the input size. */
     private static final int TIMES = 64;
 
     private final Transform.Csv form;
     private char delimiter;
     private List<String> names = List.of();
-    /** Those without a name at the end among them: spreadsheets write them where a column was emptied. */
+    /** Includes trailing unnamed columns, which spreadsheets write for cleared ones. */
     private int columns;
 
     private long namesLength;
@@ -74,7 +74,7 @@ final class CsvItems implements ItemReader {
         return objects;
     }
 
-    /** A first line {@code sep=;} is for spreadsheets, which write and read it. */
+    /** Handles the {@code sep=;} first line that spreadsheets use. */
     private String withoutDelimiter(String text) {
         int end = SEPARATOR.length() + 1;
         boolean told = text.startsWith(SEPARATOR)
@@ -86,7 +86,7 @@ final class CsvItems implements ItemReader {
         return told ? text.substring(end) : text;
     }
 
-    /** Whether there is nothing in the columns without a name. */
+    /** Whether all unnamed columns are empty. */
     private boolean isPadded(List<String> values) {
         return values.size() == columns
                 && values.subList(names.size(), columns).stream().allMatch(String::isEmpty);
@@ -120,7 +120,7 @@ final class CsvItems implements ItemReader {
         }
     }
 
-    /** The records of a CSV text, one by one. One use. */
+    /** Iterates over the records of a CSV text. Single use. */
     private static final class CsvRecords {
         private final String text;
         private final char delimiter;
@@ -129,7 +129,7 @@ final class CsvItems implements ItemReader {
         private int line;
         private int begun;
 
-        /** @param line where the text begins, from 1 */
+        /** @param line the 1-based line number of the text's start */
         CsvRecords(String text, char delimiter, int mostFields, int line) {
             this.text = text;
             this.delimiter = delimiter;
@@ -138,12 +138,12 @@ final class CsvItems implements ItemReader {
             this.begun = line;
         }
 
-        /** Where the last record begins; where the text ends, when there is none any more. */
+        /** The line of the last record, or of the end once the text is exhausted. */
         int line() {
             return begun;
         }
 
-        /** False: there is none. Empty lines are none. */
+        /** Returns false at the end. Skips empty lines. */
         boolean next(List<String> fields) throws BodyFault {
             fields.clear();
             while (at < text.length() && isEnd(text.charAt(at))) {

@@ -9,14 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * Fields of a form ({@code application/x-www-form-urlencoded}), whose names say the way to a value: {@code a[b]=1} is a member of a
- * member, {@code a[]=1} the next item, {@code a[0][b]=1} a member of an item.
+ * Forms ({@code application/x-www-form-urlencoded}) with bracket paths: {@code a[b]=1} is a nested member, {@code
+ * a[]=1} appends an item, and {@code a[0][b]=1} is a member of an item.
  */
 public final class FormCodec implements Codec {
     private final Types types;
     private final int depth;
 
-    /** @param depth containers within one another */
+    /** @param depth the maximum nesting depth */
     public FormCodec(Types types, int depth) {
         this.types = types;
         this.depth = depth;
@@ -32,7 +32,7 @@ public final class FormCodec implements Codec {
         return new FormWriter().write(tree);
     }
 
-    /** Writes a tree as a form. What is null or empty has no field. One use. */
+    /** Writes a tree as a form, omitting null and empty values. Single use. */
     private static final class FormWriter {
         private final StringBuilder out = new StringBuilder();
 

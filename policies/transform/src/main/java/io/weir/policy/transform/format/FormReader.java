@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads a form into a tree. One use. */
+/** Parses a form into a tree. Single use. */
 final class FormReader {
     private static final int MAX_FIELDS = 10_000;
 
@@ -27,7 +27,7 @@ final class FormReader {
         this.depth = depth;
     }
 
-    /** A member or item while fields come in: values, or what is below; never both. */
+    /** A node under construction. It has values or children, never both. */
     private static final class Node {
         final List<JsonNode> values = new ArrayList<>(1);
         final Map<String, Node> below = new LinkedHashMap<>();
@@ -63,7 +63,7 @@ final class FormReader {
         }
     }
 
-    /** {@code a[b][]} is a, b and nothing. */
+    /** Splits {@code a[b][]} into "a", "b" and "". */
     private List<String> path(String name) throws BodyFault {
         List<String> path = new ArrayList<>(2);
         int open = name.indexOf('[');

@@ -7,8 +7,8 @@ import io.weir.config.json.JsonNumber;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a text stands for in formats that know texts alone. A number only where it is written as JSON would write it, and in so few
- * digits that a double, which is what most read it into, keeps them: {@code 007} and {@code 1e5} are texts.
+ * Infers types in formats that have only strings. A number must be in plain JSON notation and fit a double, which most
+ * parsers use: {@code 007} and {@code 1e5} stay strings.
  */
 final class Inference {
     private static final int MAX_DIGITS = 15;
@@ -20,7 +20,7 @@ final class Inference {
         return other == null ? TextNode.valueOf(text) : other;
     }
 
-    /** Null: it is nothing but a text. */
+    /** Null if it is only a string. */
     static @Nullable JsonNode other(String text) {
         if (text.equals("true") || text.equals("false")) {
             return BooleanNode.valueOf(text.equals("true"));

@@ -3,11 +3,11 @@ package io.weir.policy.transform.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
-/** Reads a body whose items can be read one by one, from the pieces that {@link Records} cuts. One body's; not thread-safe. */
+/** Parses items from the pieces that {@link Records} produces. One per body; not thread-safe. */
 public interface ItemReader {
-    /** What a piece has, maybe nothing. */
+    /** The items in a piece; may be empty. */
     List<JsonNode> read(byte[] piece) throws BodyFault;
 
-    /** No more comes. */
+    /** Signals the end of the input. */
     default void end() throws BodyFault {}
 }

@@ -16,9 +16,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
 
-/** JSON (RFC 8259), to the letter: UTF-8 without a mark, one value, no name twice in an object. */
+/** Strict JSON (RFC 8259): UTF-8 without a BOM, a single value, no duplicate names. */
 public final class JsonCodec implements Codec {
-    /** Jackson's table of names is shared, and whoever sends names could fill it. */
+    /** Jackson's name table is shared, and clients could flood it. */
     static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
@@ -32,7 +32,7 @@ public final class JsonCodec implements Codec {
 
     private final int depth;
 
-    /** @param depth containers within one another */
+    /** @param depth the maximum nesting depth */
     public JsonCodec(int depth) {
         this.depth = depth;
     }
@@ -73,7 +73,7 @@ public final class JsonCodec implements Codec {
         }
     }
 
-    /** The parser's message quotes the text. */
+    /** Omits the parser's message, which quotes the input. */
     private static BodyFault malformed(JsonLocation at) {
         return BodyFault.malformed(
                 at == null
@@ -81,7 +81,7 @@ public final class JsonCodec implements Codec {
                         : "The body is not valid JSON: line " + at.getLineNr() + ", column " + at.getColumnNr());
     }
 
-    /** Other encodings and marks, which the parser would guess from, have a NUL or no UTF-8 among their first bytes. */
+    /** Prevents encoding detection: other encodings and BOMs show in the first bytes. */
     private static boolean isPlainUtf8(byte[] text) {
         for (int i = 0; i < Math.min(4, text.length); i++) {
             if (text[i] == 0) {
@@ -97,7 +97,7 @@ public final class JsonCodec implements Codec {
         return text(tree);
     }
 
-    /** As JSON. */
+    /** Serializes the tree as JSON. */
     public static byte[] text(JsonNode tree) throws BodyFault {
         ByteArrayOutputStream out = new ByteArrayOutputStream(512);
         try (JsonGenerator json = FACTORY.createGenerator(out)) {

@@ -9,13 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * MessagePack. Binary is text in base64url, as in CBOR; extensions have no form in a tree. Code of our own: a length is held against
- * what is there before anything is made of it.
+ * MessagePack. Binary values become base64url strings, as in CBOR; extensions are unsupported. Implemented here, so
+ * that lengths are checked against the input before allocating.
  */
 public final class MsgpackCodec implements Codec {
     private final int depth;
 
-    /** @param depth containers within one another */
+    /** @param depth the maximum nesting depth */
     public MsgpackCodec(int depth) {
         this.depth = depth;
     }
@@ -30,7 +30,7 @@ public final class MsgpackCodec implements Codec {
         return new MsgpackWriter().write(tree);
     }
 
-    /** Writes a tree as MessagePack, in the shortest forms. One use. */
+    /** Writes a tree as MessagePack in the shortest encoding. Single use. */
     private static final class MsgpackWriter {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream(512);
 
@@ -60,7 +60,7 @@ public final class MsgpackCodec implements Codec {
             }
         }
 
-        /** @param wide the type with a length of two bytes; that with four comes after it */
+        /** @param wide the type code for a 16-bit length; the next code is for 32 bits */
         private void length(int length, int fixed, int below, int wide) {
             if (length < below) {
                 out.write(fixed | length);
@@ -71,7 +71,7 @@ public final class MsgpackCodec implements Codec {
             }
         }
 
-        /** The type and a value of so many bytes, the highest first. */
+        /** Writes the type and a big-endian value of {@code count} bytes. */
         private void bytes(int type, long value, int count) {
             out.write(type);
             for (int shift = 8 * (count - 1); shift >= 0; shift -= 8) {

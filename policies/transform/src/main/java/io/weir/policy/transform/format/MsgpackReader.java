@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 
-/** Reads one value of MessagePack. One use. */
+/** Parses one MessagePack value. Single use. */
 final class MsgpackReader {
     private final byte[] body;
     private final ByteBuffer in;
@@ -87,7 +87,7 @@ final class MsgpackReader {
         tree.number(single ? Float.toString((float) value) : Double.toString(value));
     }
 
-    /** Of one, two or four bytes. */
+    /** Reads a length of one, two or four bytes. */
     private int length(int power) throws BodyFault {
         long length =
                 switch (power) {
@@ -122,7 +122,7 @@ final class MsgpackReader {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(length));
     }
 
-    /** An item has a byte at least, so the length is bounded by what is there. */
+    /** Every item takes at least one byte, so the input bounds the length. */
     private void array(int length) throws BodyFault {
         tree.array();
         for (int i = 0; i < length; i++) {
@@ -140,7 +140,7 @@ final class MsgpackReader {
         tree.close();
     }
 
-    /** A text, or a whole number as one. */
+    /** A string, or an integer converted to one. */
     private String name() throws BodyFault {
         int type = unsigned();
         if (type <= 0x7f || type >= 0xe0) {

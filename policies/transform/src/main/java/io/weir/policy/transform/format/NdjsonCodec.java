@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
-/** One JSON text a line; the tree is the array of them. What is no array is written as the only line. */
+/** One JSON value per line, represented as an array. A non-array is written as a single line. */
 public final class NdjsonCodec implements Codec {
     private final int depth;
 
-    /** @param depth containers within one another, the array among them */
+    /** @param depth the maximum nesting depth, including the outer array */
     public NdjsonCodec(int depth) {
         this.depth = depth;
     }

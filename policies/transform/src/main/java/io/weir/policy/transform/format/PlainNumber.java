@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
-/** The smallest binary form of a number that is exact: {@code 0.1} is, since its double is what every reader writes as 0.1. */
+/** Finds the smallest exact binary form of a number. {@code 0.1} counts as an exact double, because it prints as 0.1. */
 final class PlainNumber {
     private static final int MAX_LENGTH = 40;
 
     private PlainNumber() {}
 
-    /** A {@link Long}, {@link Double}, {@link BigInteger}, or at last {@link BigDecimal}. */
+    /** A {@link Long}, {@link Double}, {@link BigInteger} or, as a last resort, {@link BigDecimal}. */
     static Number of(JsonNode number) {
         if (number.isInt() || number.isLong()) {
             return number.longValue();

@@ -15,7 +15,7 @@ public final class ProblemXmlCodec implements Codec {
 
     private final int depth;
 
-    /** @param depth elements within one another */
+    /** @param depth the maximum nesting depth */
     public ProblemXmlCodec(int depth) {
         this.depth = depth;
     }

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts what comes, in whatever pieces, into the JSON texts of an array or of lines, or the records of a CSV. Looks at brackets, quotes
- * and line ends alone: whoever reads a text finds out whether it is one. One body's.
+ * Splits a byte stream into JSON array items, JSON lines or CSV records. Tracks only brackets, quotes and line ends;
+ * validation is left to the item parser. One per body.
  */
 public final class Records {
     private final Form form;
@@ -13,7 +13,7 @@ public final class Records {
     private byte[] buffer = new byte[1024];
     private int start;
     private int end;
-    /** Up to here it has been looked at. */
+    /** The scan position. */
     private int at;
 
     private State state = State.BEGIN;
@@ -21,29 +21,28 @@ public final class Records {
     private boolean quoted;
     private boolean escaped;
 
-    /** What a body consists of. */
     public enum Form {
         /** Items of one array. */
         ARRAY,
-        /** One text a line. */
+        /** One JSON value per line. */
         LINES,
-        /** Records that may have line ends within quotes. They keep the one behind them, as lines are counted. */
+        /** Records may contain quoted line breaks. Each keeps its terminator, for line counting. */
         CSV
     }
 
     private enum State {
-        /** Nothing but space has come. */
+        /** Only whitespace so far. */
         BEGIN,
         /** In an array, before its first item. */
         FIRST,
         ITEM,
-        /** No array: the whole is one text. */
+        /** Not an array; the whole body is one piece. */
         WHOLE,
         /** The array is closed. */
         CLOSED
     }
 
-    /** @param mostBytes of one text */
+    /** @param mostBytes the size limit of a piece */
     public Records(Form form, int mostBytes) {
         this.form = form;
         this.mostBytes = mostBytes;
@@ -67,9 +66,9 @@ public final class Records {
     }
 
     /**
-     * The next complete text, or null until more comes.
+     * The next complete piece, or null if more input is needed.
      *
-     * @throws BodyFault when it is too long, or follows after the end
+     * @throws BodyFault if it is too long or follows the end
      */
     public byte @Nullable [] next() throws BodyFault {
         while (at < end) {
@@ -98,7 +97,7 @@ public final class Records {
 
     private byte @Nullable [] record(byte b) throws BodyFault {
         if (state == State.BEGIN) {
-            state = (b & 0xFE) == 0xFE ? State.WHOLE : State.ITEM; // UTF-16: a byte says nothing
+            state = (b & 0xFE) == 0xFE ? State.WHOLE : State.ITEM; // UTF-16 cannot be split bytewise
         }
         quoted ^= b == '"';
         return b == '\n' && !quoted && state == State.ITEM ? cut(at) : null;
@@ -113,7 +112,7 @@ public final class Records {
         return Arrays.copyOfRange(buffer, from, to);
     }
 
-    /** From {@code start} to {@code to}; null: there is nothing but space, which is none where it may be. */
+    /** The bytes from {@code start} to {@code to}; null if they are blank and that is allowed. */
     private byte @Nullable [] cut(int to, boolean mayBeBlank) throws BodyFault {
         int from = start;
         byte[] text = cut(to);
@@ -184,9 +183,9 @@ public final class Records {
     }
 
     /**
-     * What is left when no more comes, or null.
+     * The final piece at the end of the input, or null.
      *
-     * @throws BodyFault when it ends too early
+     * @throws BodyFault if the input is truncated
      */
     public byte @Nullable [] last() throws BodyFault {
         at = end;

@@ -11,27 +11,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an envelope of SOAP says (SOAP 1.1 §4, SOAP 1.2 part 1 §5): names lose their prefixes, and declarations of namespaces are
- * left out.
+ * A parsed SOAP envelope (SOAP 1.1 §4, SOAP 1.2 part 1 §5), without prefixes and namespace declarations.
  *
- * @param namespace of the body's one element
+ * @param namespace of the body's single element
  * @param name its local name
- * @param value what it stands for; an empty element is an empty object
- * @param obliges whether a header says that who does not know it must not go on
+ * @param value its content; an empty element is an empty object
+ * @param obliges whether a header has {@code mustUnderstand}
  */
 public record SoapMessage(String namespace, String name, JsonNode value, boolean obliges) {
     private static final Map<SoapVersion, String> ENVELOPES = Map.of(
             SoapVersion.V1_1, "http://schemas.xmlsoap.org/soap/envelope/",
             SoapVersion.V1_2, "http://www.w3.org/2003/05/soap-envelope");
 
-    /** Of that version's own elements. */
+    /** The envelope namespace of this version. */
     public static String namespace(SoapVersion version) {
         return ENVELOPES.getOrDefault(version, "");
     }
 
-    /**
-     * @throws BodyFault when it is no envelope of the version
-     */
+    /** @throws BodyFault if it is not an envelope of this version */
     public static SoapMessage read(byte[] body, String charset, SoapVersion version, Transform.Xml form, int depth)
             throws BodyFault {
         XmlElement envelope = XmlReader.bare(XmlText.decode(body, charset), form, depth);
@@ -64,16 +61,16 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
         return value.isTextual() && value.textValue().isBlank() ? JsonNodeFactory.instance.objectNode() : value;
     }
 
-    /** Whether the version's own error is what the body has. */
+    /** Whether the body is a SOAP fault. */
     public boolean isFault(SoapVersion version) {
         return name.equals("Fault") && namespace.equals(namespace(version));
     }
 
     /**
-     * An envelope.
+     * Writes an envelope.
      *
-     * @param qualified whether the elements within are of the namespace, too
-     * @param header elements of it, and their texts
+     * @param qualified whether child elements are also in the namespace
+     * @param header the SOAP header elements and their text
      */
     public static byte[] write(
             SoapVersion version,
@@ -88,7 +85,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
         if (!(value instanceof ObjectNode members)) {
             throw BodyFault.unconvertible("A SOAP message requires an object");
         }
-        // The last word: members of the client's own do not move the operation into another namespace.
+        // The namespace is set last, so that client members cannot override it.
         ObjectNode content = nodes.objectNode();
         content.setAll(members);
         content.put(qualified ? "@xmlns" : "@xmlns:m", namespace);
@@ -101,7 +98,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
         return document(envelope, form);
     }
 
-    /** An envelope with a fault. {@code sender}: it is the client's. */
+    /** Writes an envelope with a fault. */
     public static byte[] fault(SoapVersion version, String code, String reason, JsonNode detail, Transform.Xml form)
             throws BodyFault {
         ObjectNode envelope = JsonNodeFactory.instance.objectNode().put("@xmlns:soap", namespace(version));
@@ -130,7 +127,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
                 .document(JsonNodeFactory.instance.objectNode().set("soap:Envelope", envelope));
     }
 
-    /** What {@link #isFault} has to say: its code, without prefix and what is said after a dot. */
+    /** The fault code, without its prefix and any dotted suffix. */
     public String faultCode() {
         JsonNode code = value.has("faultcode")
                 ? value.get("faultcode")
@@ -141,7 +138,6 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
         return dot < 0 ? local : local.substring(0, dot);
     }
 
-    /** Likewise its reason. */
     public String faultReason() {
         JsonNode reason = value.has("faultstring")
                 ? value.get("faultstring")
@@ -149,7 +145,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
         return textOf(reason instanceof ArrayNode several ? several.path(0) : reason);
     }
 
-    /** Likewise its details; missing: none. */
+    /** The fault's detail; a missing node if absent. */
     public JsonNode faultDetail() {
         return value.has("detail") ? value.get("detail") : value.path("Detail");
     }

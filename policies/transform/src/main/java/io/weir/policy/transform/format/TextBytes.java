@@ -3,16 +3,16 @@ package io.weir.policy.transform.format;
 import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
 
-/** Bodies that are texts in UTF-8. */
+/** Decodes UTF-8 bodies. */
 public final class TextBytes {
     private TextBytes() {}
 
-    /** @param charset empty: it is not said */
+    /** @param charset empty if unspecified */
     public static boolean isUtf8(String charset) {
         return charset.isEmpty() || charset.equals("utf-8") || charset.equals("us-ascii");
     }
 
-    /** @throws BodyFault when the media type says that they are something else */
+    /** @throws BodyFault if another charset is declared */
     static void checkUtf8(String charset) throws BodyFault {
         if (!isUtf8(charset)) {
             throw BodyFault.charset(

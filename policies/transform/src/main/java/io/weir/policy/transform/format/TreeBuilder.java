@@ -12,9 +12,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a tree of what a reader finds, within bounds, whatever the format. One use. */
+/** Builds a size- and depth-limited tree from parser events of any format. Single use. */
 final class TreeBuilder {
-    /** Each is some 30 bytes in memory, and may be one byte in the body. */
+    /** A value takes about 30 bytes in memory but may be one byte in the body. */
     static final int MAX_VALUES = 1_000_000;
 
     private final int depth;
@@ -23,7 +23,7 @@ final class TreeBuilder {
     private @Nullable JsonNode root;
     private int values;
 
-    /** @param depth containers within one another */
+    /** @param depth the maximum nesting depth */
     TreeBuilder(int depth) {
         this.depth = depth;
     }
@@ -54,7 +54,7 @@ final class TreeBuilder {
         return open.peek() instanceof ObjectNode;
     }
 
-    /** Of the member whose value comes next. */
+    /** Sets the name of the next member. */
     void name(String name) throws BodyFault {
         if (!(open.peek() instanceof ObjectNode object)) {
             throw BodyFault.malformed("A name is outside of an object");
@@ -106,7 +106,7 @@ final class TreeBuilder {
         return BodyFault.malformed("The body nests deeper than " + depth + " levels");
     }
 
-    /** What is half a character has no way into UTF-8. */
+    /** Rejects lone surrogates, which UTF-8 cannot encode. */
     static String wellFormed(String text) throws BodyFault {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
@@ -120,7 +120,7 @@ final class TreeBuilder {
         return text;
     }
 
-    /** The whole. */
+    /** The finished tree. */
     JsonNode tree() throws BodyFault {
         if (!open.isEmpty()) {
             throw BodyFault.malformed("The body is truncated");

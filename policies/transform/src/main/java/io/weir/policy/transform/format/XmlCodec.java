@@ -8,7 +8,7 @@ public final class XmlCodec implements Codec {
     private final Transform.Xml form;
     private final int depth;
 
-    /** @param depth elements within one another */
+    /** @param depth the maximum nesting depth */
     public XmlCodec(Transform.Xml form, int depth) {
         this.form = form;
         this.depth = depth;

@@ -16,9 +16,9 @@ import java.util.Map;
 import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of an element while it is read, and what it stands for then. */
+/** An element being parsed, and its conversion to a JSON value. */
 final class XmlElement {
-    /** No element of anybody else is read as this. */
+    /** Cannot clash with an element from another namespace. */
     static final String ITEM = "weir:item";
 
     private static final String TEXT = "#text";
@@ -28,7 +28,7 @@ final class XmlElement {
     private final String local;
     private final boolean bare;
     private final Transform.Xml form;
-    /** Made when there is something to put into them: most elements have but a text, and many not even that. */
+    /** Created lazily, since most elements have at most text. */
     private @Nullable ObjectNode attributes;
 
     private Map<String, List<XmlElement>> children = Map.of();
@@ -37,7 +37,7 @@ final class XmlElement {
     private String array = "";
     private boolean nil;
 
-    /** The one that {@code xml} is at the beginning of. */
+    /** Reads the start tag that {@code xml} is positioned at. */
     XmlElement(XMLStreamReader xml, Transform.Xml form, boolean bare) throws BodyFault {
         this.namespace = xml.getNamespaceURI() == null ? "" : xml.getNamespaceURI();
         this.local = xml.getLocalName();
@@ -64,7 +64,7 @@ final class XmlElement {
         return namespace.equals(uri) && local.equals(localName);
     }
 
-    /** Whether it has the attribute, and that is true. */
+    /** Whether the attribute is present and true. */
     boolean isTrue(String attribute) {
         ObjectNode known = attributes;
         String value = known == null ? "" : known.path(attribute).asText("").strip();
@@ -79,7 +79,7 @@ final class XmlElement {
         return children.values().stream().flatMap(List::stream).toList();
     }
 
-    /** As a member's: a prefix stays. */
+    /** The member name, including any prefix. */
     private String named(@Nullable String prefix, String localName) {
         String decoded = XmlNames.decode(localName);
         return bare || prefix == null || prefix.isEmpty() ? decoded : prefix + ':' + decoded;

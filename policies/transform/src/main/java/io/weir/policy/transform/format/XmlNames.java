@@ -1,18 +1,18 @@
 package io.weir.policy.transform.format;
 
 /**
- * Names of members as names of elements and attributes: what XML does not let into a name becomes {@code _xHHHH_} (ISO/IEC 9075-14,
- * as XmlConvert has it), and back.
+ * Converts between member names and XML names. Invalid characters are escaped as {@code _xHHHH_} (ISO/IEC 9075-14, as
+ * in XmlConvert).
  */
 final class XmlNames {
-    /** Elements and attributes of Weir's own: what XML has no words for. */
+    /** The namespace of Weir's hints for JSON features that XML lacks. */
     static final String WEIR = "urn:weir:json";
 
     static final String XSI = "http://www.w3.org/2001/XMLSchema-instance";
 
     private XmlNames() {}
 
-    /** A name without colon; those that need no escape are themselves. */
+    /** Encodes as a name without colons; valid names are unchanged. */
     static String encode(String name) {
         StringBuilder out = new StringBuilder(name.length() + 8);
         for (int i = 0; i < name.length(); i++) {
@@ -47,7 +47,7 @@ final class XmlNames {
         return out.toString();
     }
 
-    /** What would be taken for an escape, or for the empty name. */
+    /** Whether the text would be misread as an escape or as the empty name. */
     private static boolean isEscape(String name, int at) {
         return isCode(name, at) || name.equals("_x_");
     }
@@ -65,7 +65,7 @@ final class XmlNames {
         return true;
     }
 
-    /** Fewer than XML 1.0 allows, but in each of its editions. */
+    /** A subset that is valid in every edition of XML 1.0. */
     static boolean isStart(char c) {
         return c == '_' || isLetter(c);
     }
@@ -92,7 +92,7 @@ final class XmlNames {
         return !name.isEmpty() && encode(name).equals(name);
     }
 
-    /** XML 1.0 §2.2; what it lacks no reference can bring. */
+    /** XML 1.0 §2.2. Other characters are invalid even as references. */
     static boolean isText(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -16,8 +16,8 @@ import org.codehaus.stax2.XMLInputFactory2;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one XML document into a tree. No document type, so no entities but the five and no attribute by default; nothing is
- * fetched. One use.
+ * Parses one XML document into a tree. DTDs are not allowed, so there are no custom entities, default attributes or
+ * external fetches. Single use.
  */
 final class XmlReader {
     private static final int MAX_ATTRIBUTES = 256;
@@ -62,7 +62,7 @@ final class XmlReader {
         return parse(text, form, depth, false).tree();
     }
 
-    /** The root element, where names are local ones and declarations of namespaces are left out. */
+    /** The root element, with local names and without namespace declarations. */
     static XmlElement bare(String text, Transform.Xml form, int depth) throws BodyFault {
         return parse(text, form, depth, true).root();
     }
@@ -82,7 +82,7 @@ final class XmlReader {
         }
     }
 
-    /** The parser's message quotes the text. */
+    /** Omits the parser's message, which quotes the input. */
     private static BodyFault malformed(@Nullable Location at) {
         return BodyFault.malformed(
                 at == null
@@ -130,7 +130,7 @@ final class XmlReader {
         return XmlNames.WEIR.equals(xml.getNamespaceURI()) && name.equals(xml.getLocalName());
     }
 
-    /** The one that begins here, to its end. */
+    /** Reads the current element to its end tag. */
     private XmlElement element(int level) throws XMLStreamException, BodyFault {
         if (level > depth) {
             throw TreeBuilder.tooDeep(depth);

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The characters of an XML document: its byte order mark says what they are, else {@code Content-Type}, else the document's own
- * declaration, else they are UTF-8 (RFC 7303 §3).
+ * Decodes an XML document. The encoding comes from the BOM, then {@code Content-Type}, then the XML declaration, and
+ * defaults to UTF-8 (RFC 7303 §3).
  */
 final class XmlText {
     private static final int MAX_DECLARATION_LENGTH = 200;
@@ -52,7 +52,7 @@ final class XmlText {
         return charset;
     }
 
-    /** In a document whose first bytes are ASCII, whatever it says of itself. */
+    /** Reads the declaration of a document that starts in ASCII, whatever encoding it declares. */
     private static Charset declared(byte[] body) throws BodyFault {
         String begin = new String(body, 0, Math.min(body.length, MAX_DECLARATION_LENGTH), StandardCharsets.ISO_8859_1);
         int end = begin.indexOf("?>");

@@ -9,11 +9,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Writes a tree as an XML document, the reverse of {@link XmlReader}. One use. */
+/** Writes a tree as XML; the inverse of {@link XmlReader}. Single use. */
 final class XmlWriter {
     private final Transform.Xml form;
     private final StringBuilder out = new StringBuilder(512).append("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-    /** Where the root's own declarations go. */
+    /** The offset for the root's namespace declarations. */
     private int declarations = -1;
 
     private boolean weir;
@@ -52,11 +52,11 @@ final class XmlWriter {
     }
 
     /**
-     * One element.
+     * Writes one element.
      *
-     * @param tag as it is written
-     * @param name of the member that it stands for
-     * @param hint attributes of Weir's own
+     * @param tag the encoded name
+     * @param name the member name
+     * @param hint Weir's hint attributes
      */
     private void element(String tag, String name, JsonNode value, String hint, Prefixes outer) throws BodyFault {
         out.append('<').append(tag);
@@ -135,7 +135,7 @@ final class XmlWriter {
         return form.hints() ? " weir:type=\"" + type + '"' : "";
     }
 
-    /** @param besides attributes, so that without a word of its type an empty text would be none */
+    /** @param besides whether the element has attributes, so that an empty string needs a type hint */
     private void scalar(String tag, String name, JsonNode value, boolean besides) throws BodyFault {
         if (value.isNull()) {
             xsi = true;
@@ -176,7 +176,7 @@ final class XmlWriter {
         out.append('"');
     }
 
-    /** Also what a reader of attributes or lines would make something else of. */
+    /** Also escapes characters that attribute or line-end normalization would change. */
     private void text(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -193,15 +193,15 @@ final class XmlWriter {
         }
     }
 
-    /** Which prefixes of namespaces the members {@code @xmlns:x} above declare: others are no prefixes but letters of a name. */
+    /** The prefixes declared by enclosing {@code @xmlns:x} members. Undeclared prefixes are part of the name. */
     private record Prefixes(Set<String> declared) {
         static final Prefixes NONE = new Prefixes(Set.of("xml"));
-        /** Each element that declares one copies those around it. */
+        /** Bounded, because each declaring element copies the enclosing set. */
         private static final int MAX = 100;
 
         private static final String DECLARATION = "@xmlns:";
 
-        /** Within an element that has this for its value. */
+        /** The prefixes in scope inside the element with this value. */
         Prefixes with(JsonNode value) throws BodyFault {
             if (!(value instanceof ObjectNode object)) {
                 return this;
@@ -241,7 +241,7 @@ final class XmlWriter {
                             .contains(value.textValue());
         }
 
-        /** Whether the member becomes an attribute of the element whose prefixes these are. */
+        /** Whether the member is written as an attribute. */
         boolean isAttribute(String name, JsonNode value) {
             if (name.length() < 2
                     || name.charAt(0) != '@'
@@ -262,7 +262,7 @@ final class XmlWriter {
                     || prefix.equals("xsi") && !name.equals("@xsi:nil") && name.length() > 5;
         }
 
-        /** A member's name as that of an element. */
+        /** The element name for a member. */
         String name(String member) {
             int colon = member.indexOf(':');
             boolean prefixed =
@@ -270,7 +270,7 @@ final class XmlWriter {
             return prefixed ? encoded(member) : XmlNames.encode(member);
         }
 
-        /** Each side of the first colon for itself. */
+        /** Encodes prefix and local name separately. */
         static String encoded(String name) {
             int colon = name.indexOf(':');
             return colon < 0

@@ -3,13 +3,13 @@ package io.weir.policy.transform.format;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * YAML 1.2 by its core schema, one document. No tags, no anchors and so no aliases: a tree is as large as its text. Names are texts,
- * however they are written.
+ * A single YAML 1.2 document with the core schema. Tags, anchors and aliases are not allowed, so the tree is no larger
+ * than its text. Keys are always strings.
  */
 public final class YamlCodec implements Codec {
     private final int depth;
 
-    /** @param depth containers within one another */
+    /** @param depth the maximum nesting depth */
     public YamlCodec(int depth) {
         this.depth = depth;
     }

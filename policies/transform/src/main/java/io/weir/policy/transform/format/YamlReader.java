@@ -14,13 +14,13 @@ import org.yaml.snakeyaml.events.SequenceStartEvent;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
 
-/** Reads one YAML document into a tree, event by event: what is refused is refused before anything is made of it. One use. */
+/** Parses one YAML document from events, so that invalid input is rejected before it is built. Single use. */
 final class YamlReader {
-    /** The scanner looks ahead within a line, and copies what it has seen with each 1,024 characters more. */
+    /** The scanner copies its lookahead every 1,024 characters, so long lines take quadratic time. */
     private static final int MAX_LINE_LENGTH = 256 * 1024;
 
     private final TreeBuilder tree;
-    /** For each open mapping or sequence whether a name is expected next. */
+    /** For each open collection, whether a key comes next. */
     private final Deque<Boolean> names = new ArrayDeque<>();
 
     private int documents;

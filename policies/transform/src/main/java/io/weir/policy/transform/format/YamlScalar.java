@@ -3,7 +3,7 @@ package io.weir.policy.transform.format;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import java.math.BigInteger;
 
-/** What a plain scalar is by YAML's core schema (YAML 1.2.2 §10.3.2). */
+/** Resolves plain scalars by the core schema (YAML 1.2.2 §10.3.2). */
 final class YamlScalar {
     /** More digits than a number may have. */
     private static final int MAX_LENGTH = 200;
@@ -93,7 +93,7 @@ final class YamlScalar {
         return at - from;
     }
 
-    /** As JSON has it: no plus, no zero before other digits, digits on each side of the point. */
+    /** Normalizes to JSON: no plus sign, no leading zeros, digits on both sides of the point. */
     private static String decimal(String text) {
         StringBuilder out = new StringBuilder(text.length() + 2);
         int at = sign(text, 0);

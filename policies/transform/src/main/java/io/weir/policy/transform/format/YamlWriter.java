@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Writes a tree as YAML in block style. Texts that any version of YAML might take for something else are quoted. One use. */
+/** Writes block-style YAML. Quotes strings that any YAML version could misread. Single use. */
 final class YamlWriter {
-    /** Longer ones are no "implicit" keys (YAML 1.2.2 §7.4: 1024 characters). */
+    /** Longer names may not fit an implicit key (YAML 1.2.2 §7.4: 1024 characters). */
     private static final int MAX_NAME_LENGTH = 200;
 
     private static final int MAX_PLAIN_LENGTH = 200;
@@ -87,7 +87,7 @@ final class YamlWriter {
         }
     }
 
-    /** YAML 1.1 knows an exponent only after a point. */
+    /** YAML 1.1 requires a decimal point before an exponent. */
     private void number(String text) {
         int exponent = text.indexOf('E');
         boolean bare = exponent > 0 && text.indexOf('.') < 0;
@@ -106,7 +106,7 @@ final class YamlWriter {
         out.append('"');
     }
 
-    /** Letters, digits and a few signs, beginning with a letter, and none of the words. */
+    /** Starts with a letter, has only safe characters and is not a keyword. */
     private static boolean isPlain(String text) {
         if (text.isEmpty() || text.length() > MAX_PLAIN_LENGTH || !isLetter(text.charAt(0))) {
             return false;

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Functions of the library that give back a number which was there. The library makes a double of whatever number a function
- * returns, also where that only chose one, and counts whole ones beyond 64 bits wrongly. Pure.
+ * Replacements for JSONata functions that must keep numbers exact. The library converts every numeric result to a
+ * double, even one that was only selected, and mishandles integers beyond 64 bits. Pure.
  */
 final class ExactNumbers {
-    /** As bodies may have them: bounded, because a few characters could be a number of a billion digits. */
+    /** Bounded as in bodies, because a few characters could denote a billion digits. */
     private static final Pattern NUMBER =
             Pattern.compile("-?(?:0|[1-9][0-9]{0,99})(?:\\.[0-9]{1,99})?(?:[eE][+-]?[0-9]{1,3})?");
 
@@ -26,7 +26,7 @@ final class ExactNumbers {
 
     /** A function in place of the library's. */
     interface Function {
-        /** @param arguments have passed the library's signature; those at the end may be missing */
+        /** @param arguments already checked against the library's signature; trailing ones may be missing */
         @Nullable
         Object call(Object input, List<?> arguments, JFunction library) throws Throwable;
     }
@@ -84,13 +84,13 @@ final class ExactNumbers {
         return exact(one).compareTo(exact(other));
     }
 
-    /** Whether the first is a number of which a double may not have all digits. */
+    /** Whether the first argument may lose digits as a double. */
     private static boolean isLong(List<?> arguments) {
         Object first = argument(arguments, 0);
         return first instanceof BigDecimal || first instanceof Long whole && (whole > MAX_EXACT || whole < -MAX_EXACT);
     }
 
-    /** Whole numbers are of the class that the library has them in. */
+    /** Returns integers in the class that the library uses for them. */
     private static Object value(BigDecimal exact) {
         int digits = exact.precision() - exact.scale();
         if (digits > 18 || exact.stripTrailingZeros().scale() > 0) {
@@ -153,12 +153,12 @@ final class ExactNumbers {
 
     private static @Nullable Object inWords(Object input, List<?> arguments, JFunction library) {
         if (argument(arguments, 0) instanceof BigDecimal exact) {
-            exact.setScale(0, RoundingMode.DOWN).longValueExact(); // the library would take its last 64 bits
+            exact.setScale(0, RoundingMode.DOWN).longValueExact(); // the library would truncate it to 64 bits
         }
         return library.call(input, arguments);
     }
 
-    /** The library's order knows no numbers of different classes. */
+    /** The library cannot compare numbers of different classes. */
     private static @Nullable Object sorted(@Nullable List<?> items, @Nullable Object comparator) {
         if (items == null || comparator != null || !items.stream().allMatch(Number.class::isInstance)) {
             return Functions.sort(items, comparator);

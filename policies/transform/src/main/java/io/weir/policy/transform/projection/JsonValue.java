@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Trees of JSON as the library knows values, and back. Numbers that are not computed with stay exact. */
+/** Converts between JSON trees and JSONata values. Numbers stay exact unless used in arithmetic. */
 final class JsonValue {
-    /** Beyond it an expression's numbers, which are doubles, have no room for all digits. */
+    /** The number of digits that a double represents exactly. */
     private static final int EXACT_DIGITS = 15;
 
     private JsonValue() {}
@@ -57,7 +57,7 @@ final class JsonValue {
                 : exact;
     }
 
-    /** Within what a double has without loss. */
+    /** Whether it is in the lossless range of a double. */
     private static boolean isNear(BigDecimal exact) {
         int exponent = exact.precision() - exact.scale();
         return exponent > -300 && exponent < 300;
@@ -105,6 +105,6 @@ final class JsonValue {
         } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
             return DecimalNode.valueOf(new BigDecimal(number.toString()));
         }
-        throw new ProjectionFault(ProjectionFault.Kind.UNFIT); // a function, say
+        throw new ProjectionFault(ProjectionFault.Kind.UNFIT); // e.g. a function
     }
 }

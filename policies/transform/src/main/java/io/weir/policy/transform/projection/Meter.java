@@ -14,11 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what one evaluation costs, and ends it. Every part of an expression that is evaluated is a step, and costs more where it
- * takes or makes long values. Every value that comes about is weighed as if it were written out, so that neither texts nor
- * lists that hold each other many times grow beyond {@value #MAX_WEIGHT} characters. The functions of the library that
- * cost more than a look at each item are metered one by one. The clock is only the last net: what is refused is, but for that,
- * the same everywhere. One evaluation.
+ * Measures the cost of one evaluation and aborts it at the limit. Each evaluated subexpression is a step, plus more for
+ * long operands or results. Each value is weighed by its serialized size, so that neither strings nor lists with shared
+ * references grow beyond {@value #MAX_WEIGHT} characters. Superlinear library functions are metered individually. The
+ * timeout is only a backstop; the other limits are deterministic.
  */
 final class Meter {
     static final long MAX_STEPS = 2_000_000;
@@ -31,7 +30,7 @@ final class Meter {
     private record Weighed(int size, long weight) {}
 
     private final IdentityHashMap<Object, Weighed> weighed = new IdentityHashMap<>();
-    /** For each part that is being evaluated: the weight of its operands so far. */
+    /** The operand weight so far of each subexpression being evaluated. */
     private final Deque<long[]> operands = new ArrayDeque<>();
 
     private final ExactCopies copies = new ExactCopies();
@@ -39,7 +38,7 @@ final class Meter {
     private long left = MAX_STEPS;
     private boolean usedUp;
 
-    /** Passes through the library, which may make another exception of it. */
+    /** Propagates through the library, which may replace it with another exception. */
     private static final class UsedUp extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -62,7 +61,7 @@ final class Meter {
         MeteredFunctions.bind(frame, this);
     }
 
-    /** Whether it was this that ended the evaluation. */
+    /** Whether the meter aborted the evaluation. */
     boolean isUsedUp() {
         return usedUp;
     }
@@ -88,7 +87,7 @@ final class Meter {
         }
     }
 
-    /** A path, which only looks into what it begins with, is of the same class but has no value. */
+    /** A path has the same class as an operator but no value; it only navigates its input. */
     private static boolean isOperator(Parser.Symbol part) {
         return part.getClass() != Parser.Symbol.class && !part.toString().endsWith("value=null");
     }
@@ -101,7 +100,6 @@ final class Meter {
         }
     }
 
-    /** Charges for so many characters. */
     void chargeFor(long characters) {
         if (characters > MAX_WEIGHT * A_STEP) {
             throw usedUp();
@@ -109,7 +107,7 @@ final class Meter {
         charge(characters / A_STEP);
     }
 
-    /** Before so many characters come about. */
+    /** Checks the size limit before a value is created. */
     void room(long characters) {
         if (characters < 0 || characters > MAX_WEIGHT) {
             throw usedUp();
@@ -121,7 +119,7 @@ final class Meter {
         return new UsedUp();
     }
 
-    /** Of what has come about at last. */
+    /** Checks the size of the final result. */
     void result(@Nullable Object result, long most) throws ProjectionFault {
         if (weight(result) > most) {
             throw new ProjectionFault(ProjectionFault.Kind.TOO_LARGE);
@@ -134,7 +132,7 @@ final class Meter {
                 : value instanceof List<?> list ? list.size() : value instanceof Map<?, ?> map ? map.size() : 1;
     }
 
-    /** Characters that it would have, written out. */
+    /** The serialized size in characters. */
     long weight(@Nullable Object value) {
         if (value instanceof String text) {
             room(text.length());
@@ -174,16 +172,16 @@ final class Meter {
     }
 
     /**
-     * The library's transform operator ({@code |where|what|}) works on a copy that it makes by writing JSON and reading it, which leaves
-     * doubles of all numbers. This puts the values of the original into the copy, before anything looks at it. One evaluation.
+     * The library's transform operator ({@code |where|what|}) copies its input through JSON text, which turns all
+     * numbers into doubles. This restores the original values before the copy is used. One per evaluation.
      */
     private static final class ExactCopies {
         private static final VarHandle FUNCTION = function();
 
-        /** What is being copied, until the copy is seen. */
+        /** The value being copied, until the copy appears. */
         private @Nullable Object original;
 
-        /** The library has no other way to a function that an operator makes. */
+        /** The library has no accessor for the function that an operator creates. */
         private static VarHandle function() {
             try {
                 return MethodHandles.privateLookupIn(JFunction.class, MethodHandles.lookup())
@@ -193,7 +191,7 @@ final class Meter {
             }
         }
 
-        /** A transform as the library makes it, which is told what it copies. */
+        /** Wraps the library's transform to record its input. */
         private final class Watched implements JFunctionCallable {
             private final JFunctionCallable plain;
 
@@ -213,7 +211,7 @@ final class Meter {
             }
         }
 
-        /** After something was evaluated that is a function: of those that the library makes itself, it is a transform. */
+        /** Called when a subexpression yields a function. The only ones that the library creates itself are transforms. */
         void watch(JFunction transform) {
             if (FUNCTION.get(transform) instanceof JFunctionCallable plain
                     && plain.getClass().getPackage().equals(JFunction.class.getPackage())) {
@@ -221,7 +219,7 @@ final class Meter {
             }
         }
 
-        /** Before anything is evaluated: the first thing that a transform does with its copy is to look for places in it. */
+        /** Called before each subexpression. A transform first evaluates its location pattern on the copy. */
         void enter(@Nullable Object input) {
             Object from = original;
             if (from != null) {

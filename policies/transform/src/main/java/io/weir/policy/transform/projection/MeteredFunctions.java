@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/**
- * The functions of the library whose cost is more than a look at each item, with what they cost, and those that are others here
- * ({@link ExactNumbers}).
- */
+/** The costs of superlinear library functions, and the bindings of the {@link ExactNumbers} replacements. */
 final class MeteredFunctions {
     private interface Cost {
         /** Charges for a call, before it is made. */
@@ -77,7 +74,7 @@ final class MeteredFunctions {
         arguments.forEach(argument -> meter.chargeFor(8 * Meter.shallow(argument)));
     }
 
-    /** Separators come between all. */
+    /** Counts a separator for each item. */
     private static void joined(List<?> arguments, Meter meter) {
         long items = arguments.isEmpty() ? 0 : Meter.shallow(arguments.get(0));
         long separator = arguments.size() > 1 ? Meter.shallow(arguments.get(1)) : 0;
@@ -91,7 +88,7 @@ final class MeteredFunctions {
         meter.chargeFor(8 * items * (64 - Long.numberOfLeadingZeros(items)));
     }
 
-    /** Whoever makes a body can make hashes collide. */
+    /** Quadratic, because a crafted body can cause hash collisions. */
     private static void pairs(List<?> arguments, Meter meter) {
         long items = arguments.isEmpty() ? 0 : Meter.shallow(arguments.get(0));
         whole(arguments, meter);

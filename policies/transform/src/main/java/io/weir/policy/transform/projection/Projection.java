@@ -12,16 +12,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An expression in JSONata, compiled. What an evaluation may cost is bounded: its steps, its depth, the size of every value that
- * comes about, and its time ({@link Meter}). There are no regular expressions, which the library matches by backtracking, and
- * no {@code $eval}. Thread-safe.
+ * A compiled JSONata expression. {@link Meter} bounds the steps, depth, value sizes and time of an evaluation. Regular
+ * expressions, which the library matches by backtracking, and {@code $eval} are not allowed. Thread-safe.
  */
 public final class Projection {
-    /** Characters of a text. */
+    /** Maximum source length in characters. */
     public static final int MAX_LENGTH = 4_000;
 
     private final String text;
-    /** An expression of the library serves one thread at a time. */
+    /** Pooled, because the library's expressions are not thread-safe. */
     private final Queue<Jsonata> idle = new ConcurrentLinkedQueue<>();
 
     private Projection(String text) {
@@ -29,7 +28,7 @@ public final class Projection {
         idle.add(parse(this.text));
     }
 
-    /** What is wrong with a text; empty: it is an expression. */
+    /** The error in an expression; empty if it is valid. */
     public static Optional<String> mistake(String text) {
         if (text.length() > MAX_LENGTH) {
             return Optional.of("has more than " + MAX_LENGTH + " characters");
@@ -64,17 +63,17 @@ public final class Projection {
         return parsed;
     }
 
-    /** Of a text in which {@link #mistake} finds nothing. */
+    /** Compiles an expression that passed {@link #mistake}. */
     public static Projection of(String text) {
         return new Projection(text);
     }
 
     /**
-     * What it makes of a body; null (of JSON) where it makes nothing.
+     * Evaluates the expression; returns JSON null if there is no result.
      *
-     * @param input not changed; depth is bounded already
-     * @param most about so many characters of JSON may come about
-     * @param deepest objects and arrays within one another
+     * @param input not modified; its depth is already bounded
+     * @param most the approximate maximum result size in characters
+     * @param deepest the maximum nesting of the result
      */
     public JsonNode project(JsonNode input, long most, int deepest) throws ProjectionFault {
         Jsonata pooled = idle.poll();
@@ -97,16 +96,16 @@ public final class Projection {
         }
     }
 
-    /** Numbers that an expression has, which the library reads as doubles: longer ones become texts that {@code $number} reads. */
+    /** Rewrites long numeric literals, which the library would read as doubles, into {@code $number} calls on strings. */
     private static final class ExactLiterals {
         private static final Pattern NUMBER =
                 Pattern.compile("(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][+-]?[0-9]{1,3}(?![0-9]))?");
-        /** So many digits a double always has. */
+        /** The number of digits that a double represents exactly. */
         private static final int DIGITS = 15;
 
         private ExactLiterals() {}
 
-        /** The same expression; its characters are elsewhere. */
+        /** An equivalent expression; character positions may shift. */
         static String in(String text) {
             StringBuilder out = new StringBuilder();
             Matcher number = NUMBER.matcher(text);
@@ -145,7 +144,7 @@ public final class Projection {
         }
     }
 
-    /** Finds what expressions may not have, by reading over texts, names in backticks and comments. */
+    /** Finds forbidden constructs, skipping strings, backtick names and comments. */
     private static final class RefusedWords {
         /** After these a slash is a division. */
         private static final String ENDS_OF_VALUES = ")]}'\"`$_*%";
@@ -155,7 +154,7 @@ public final class Projection {
 
         private RefusedWords() {}
 
-        /** What is wrong, or nothing. */
+        /** Describes the violation, if any. */
         static String find(String text) {
             char before = 0;
             int at = 0;
@@ -184,7 +183,7 @@ public final class Projection {
             return before != 0 && (Character.isLetterOrDigit(before) || ENDS_OF_VALUES.indexOf(before) >= 0);
         }
 
-        /** Behind a text or a name in backticks. */
+        /** The offset after a string or backtick name. */
         static int end(String text, int open) {
             char quote = text.charAt(open);
             int at = open + 1;

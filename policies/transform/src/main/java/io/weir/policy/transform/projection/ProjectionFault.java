@@ -1,16 +1,15 @@
 package io.weir.policy.transform.projection;
 
-/** Nothing can be made of a body; an outcome that is expected, so without a trace. */
+/** An evaluation failure. An expected outcome, so it has no stack trace. */
 public final class ProjectionFault extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Why. */
     public enum Kind {
-        /** The body is not what the expression is for. */
+        /** The body does not fit the expression. */
         UNFIT,
         /** It would take more steps, memory or time than are allowed. */
         TOO_COSTLY,
-        /** What is made is larger, or deeper, than it may be. */
+        /** The result is too large or too deep. */
         TOO_LARGE
     }
 
