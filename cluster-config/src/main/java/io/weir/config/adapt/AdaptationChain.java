@@ -1,7 +1,10 @@
 package io.weir.config.adapt;
 
-import io.weir.config.model.Adaptation;
-import io.weir.config.model.ValuePlace;
+import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.RuleCompiler.ReadyRule;
+import io.weir.config.model.AdaptationRule.ValuePlace;
+import io.weir.config.model.Api.Adaptation;
+import java.io.Serial;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -130,6 +133,41 @@ public final class AdaptationChain {
             for (ReadyRule rule : step.answer(message.status())) {
                 rule.apply(message, message.operations().get(i));
             }
+        }
+    }
+
+    /** A message cannot be represented in the other version. Reports the cause and location, never the value. */
+    public static final class NotAdaptable extends Exception {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        private final Cause cause;
+
+        NotAdaptable(String message) {
+            this(Cause.VALUE, message);
+        }
+
+        NotAdaptable(Cause cause, String message) {
+            super(message, null, false, false);
+            this.cause = cause;
+        }
+
+        /** Whether the content or the format of the message is at fault. */
+        public enum Cause {
+            VALUE,
+            /** Rules need the body, but it is not JSON. */
+            MEDIA_TYPE,
+            /** The body is a JSON Patch (RFC 6902), whose paths refer to the client's version. */
+            JSON_PATCH
+        }
+
+        public Cause cause() {
+            return cause;
+        }
+
+        /** A clause to embed in an error message. */
+        public String reason() {
+            return String.valueOf(getMessage());
         }
     }
 }

@@ -2,7 +2,10 @@ package io.weir.config.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.weir.config.model.ValuePlace;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.Rule.ParameterPlace;
+import io.weir.config.adapt.WildcardPointer.Slot;
+import io.weir.config.model.AdaptationRule.ValuePlace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

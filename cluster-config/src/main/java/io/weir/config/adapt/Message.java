@@ -3,6 +3,8 @@ package io.weir.config.adapt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.WildcardPointer.Slot;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
 import java.util.ArrayList;
@@ -289,6 +291,28 @@ public final class Message {
                 out.append(out.isEmpty() ? "" : "&").append(parameter.raw);
             }
             return out.toString();
+        }
+    }
+
+    /**
+     * The method and path of a request in one API version.
+     *
+     * @param path percent-encoded, after the version prefix; empty or starting with a slash
+     * @param partial whether the body is a partial update (RFC 7396)
+     */
+    public record Operation(String method, String path, boolean partial) {
+        private static final String PATCH = "PATCH";
+
+        public static Operation of(String method, String path) {
+            return new Operation(method, path, method.equals(PATCH));
+        }
+
+        public Operation asPartial() {
+            return new Operation(method, path, true);
+        }
+
+        Operation at(String otherPath) {
+            return new Operation(method, otherPath, partial);
         }
     }
 }

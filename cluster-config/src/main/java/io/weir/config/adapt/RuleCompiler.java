@@ -1,12 +1,19 @@
 package io.weir.config.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.PathText.PathRule;
+import io.weir.config.adapt.Rule.ParameterPlace;
 import io.weir.config.model.AdaptationRule;
-import io.weir.config.model.ValuePlace;
+import io.weir.config.model.AdaptationRule.ValuePlace;
+import io.weir.config.model.AdaptationRule.When;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles the validated adaptation rules of the configuration. */
 final class RuleCompiler {
@@ -113,5 +120,48 @@ final class RuleCompiler {
         Map<String, JsonNode> values = new LinkedHashMap<>();
         map.values().forEach((text, json) -> values.put(text, JsonBody.constant(json)));
         return new Rule.Table(values, map.otherwise().map(JsonBody::constant).orElse(null));
+    }
+
+    /**
+     * A compiled rule with its condition. Immutable.
+     *
+     * @param ofBody whether it reads or changes the body
+     */
+    record ReadyRule(Condition when, boolean ofBody, Rule rule) {
+        void apply(Message message, Operation operation) throws NotAdaptable {
+            if (when.holds(operation)) {
+                if (ofBody && !(rule instanceof Rule.In)) {
+                    message.checkReadable();
+                }
+                rule.apply(message);
+            }
+        }
+    }
+
+    /**
+     * Selects the requests that a rule applies to. Immutable.
+     *
+     * @param path null for every path
+     * @param wholeOnly excludes partial updates
+     */
+    record Condition(List<String> methods, @Nullable PathRule path, boolean wholeOnly) {
+        static Condition of(When when, boolean wholeUnlessNamed) {
+            PathRule path = when.path().map(text -> new PathRule(text, text)).orElse(null);
+            return new Condition(
+                    when.methods(), path, wholeUnlessNamed && !when.methods().contains("PATCH"));
+        }
+
+        boolean holds(Operation operation) {
+            return isForMethod(operation) && (path == null || path.matches(operation.path(), new HashMap<>()));
+        }
+
+        /** HEAD gets the same headers as GET (RFC 9110 §9.3.2). */
+        boolean isForMethod(Operation operation) {
+            String method = operation.method();
+            return !(wholeOnly && operation.partial())
+                    && (methods.isEmpty()
+                            || methods.contains(method)
+                            || method.equals("HEAD") && methods.contains("GET"));
+        }
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.config.adapt;
 
 import io.weir.config.model.AdaptationRule;
-import io.weir.config.model.ValuePlace;
+import io.weir.config.model.AdaptationRule.ValuePlace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
 import io.weir.config.model.AdaptationRule.Form;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;

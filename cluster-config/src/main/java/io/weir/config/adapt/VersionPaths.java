@@ -1,7 +1,9 @@
 package io.weir.config.adapt;
 
-import io.weir.config.model.Adaptation;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.PathText.PathRule;
 import io.weir.config.model.AdaptationRule;
+import io.weir.config.model.Api.Adaptation;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.weir.config.change;
 import io.weir.config.model.Api;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Consumer;
+import io.weir.config.model.EnumWords;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
@@ -49,5 +50,33 @@ public final class DocumentDiff {
             }
         }
         old.keySet().forEach(name -> changes.add(new Change(kind, name, Change.What.REMOVED)));
+    }
+
+    /** A change to one named resource. */
+    public record Change(Kind kind, String name, What what) {
+        /** The sections of the configuration, in order. */
+        public enum Kind {
+            LISTENER,
+            UPSTREAM,
+            POLICY,
+            API,
+            ROUTE,
+            CONSUMER,
+            CERTIFICATE,
+            /** The name of the change is the changed field. */
+            DEFAULTS
+        }
+
+        public enum What {
+            ADDED,
+            CHANGED,
+            REMOVED
+        }
+
+        /** {@code "route canary: changed"}. */
+        @Override
+        public String toString() {
+            return EnumWords.of(kind) + " " + name + ": " + EnumWords.of(what);
+        }
     }
 }

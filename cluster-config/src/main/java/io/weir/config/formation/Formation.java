@@ -2,13 +2,22 @@ package io.weir.config.formation;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.Profile;
+import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.model.EnumWords;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Quantities;
+import io.weir.config.parse.WebAddresses;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads a node's settings. See {@code defaults.conf} in this package for all keys. */
@@ -116,6 +125,207 @@ public final class Formation {
             return text.isBlank() ? Optional.empty() : Optional.of(Path.of(text));
         } catch (java.nio.file.InvalidPathException e) {
             return Optional.empty();
+        }
+    }
+
+    /** Reads {@code weir.cluster.tls}. Plaintext requires the local profile or an explicit opt-in. */
+    private static final class ClusterTlsSettings {
+        private static final String KEY = "weir.cluster.tls";
+
+        private ClusterTlsSettings() {}
+
+        static Optional<NodeSettings.ClusterTls> read(SettingReader reader, Profile profile, List<String> problems) {
+            Optional<Path> certificate = file(reader, "certificate");
+            Optional<Path> key = file(reader, "key");
+            Optional<Path> trust = file(reader, "trust");
+            boolean allowPlaintext = reader.flag(KEY + ".allow-plaintext");
+            if (certificate.isPresent() && key.isPresent() && trust.isPresent()) {
+                return Optional.of(new NodeSettings.ClusterTls(certificate.get(), key.get(), trust.get()));
+            }
+            if (certificate.isPresent() || key.isPresent() || trust.isPresent()) {
+                problems.add(KEY + ": is not complete (expected certificate, key and trust)");
+            } else if (profile != Profile.LOCAL && !allowPlaintext) {
+                problems.add(KEY + ": is missing (the profile "
+                        + EnumWords.of(profile)
+                        + " expects certificate, key and trust; weir cert local --node NAME creates them for testing, and "
+                        + KEY + ".allow-plaintext = true disables TLS, for isolated networks only)");
+            }
+            return Optional.empty();
+        }
+
+        private static Optional<Path> file(SettingReader reader, String name) {
+            return reader.value(KEY + "." + name, Formation::path, "a PEM file");
+        }
+    }
+
+    /** Invalid settings that prevent startup. Lists every problem with its origin. */
+    public static final class SettingsException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final transient List<String> problems;
+
+        SettingsException(List<String> problems) {
+            super(String.join("\n", problems));
+            this.problems = List.copyOf(problems);
+        }
+
+        /** One line each, e.g. {@code node.conf: 3: weir.admin.port: is "x" (expected a port from 0 to 65535)}. */
+        public List<String> problems() {
+            return problems;
+        }
+    }
+
+    /**
+     * The sources of settings, in rising precedence: defaults, profile, {@code file}, {@code environment}, {@code sets}.
+     *
+     * @param file HOCON ({@code --config FILE})
+     * @param sets {@code key=value} pairs ({@code --set})
+     * @param environment e.g. {@code WEIR_NODE_NAME} for {@code weir.node.name}
+     * @param hostName the default node name
+     */
+    public record Sources(Optional<Path> file, List<String> sets, Map<String, String> environment, String hostName) {
+        public Sources {
+            sets = List.copyOf(sets);
+            environment = Map.copyOf(environment);
+        }
+
+        /** Uses this process's environment and host name. */
+        public static Sources ofProcess(Optional<Path> file, List<String> sets) {
+            return new Sources(file, sets, System.getenv(), localName());
+        }
+
+        private static String localName() {
+            try {
+                return InetAddress.getLocalHost().getHostName();
+            } catch (UnknownHostException e) {
+                return "node";
+            }
+        }
+    }
+
+    /** Reads {@code weir.admin}, the admin API listener. Plaintext requires loopback or an explicit opt-in. */
+    static final class AdminSettings {
+        private static final String TLS = "weir.admin.tls";
+        private static final String CLIENTS = "a name of a client certificate, or its distinguished name";
+
+        private static final int MAX_LENGTH = 500;
+
+        private AdminSettings() {}
+
+        static NodeSettings.Admin read(SettingReader reader, Path dataDir, List<String> problems) {
+            String host = reader.required("weir.admin.address", Quantities::host, "a host or an IP address", "");
+            HostPort address = new HostPort(host, reader.integer("weir.admin.port", 0, 65_535));
+            Path token = reader.value("weir.admin.token-file", Formation::path, "a file")
+                    .orElseGet(() -> dataDir.resolve("admin-token"));
+            List<String> hosts = reader.list("weir.admin.hosts", Quantities::host, "a host name that clients use");
+            boolean allowPlaintext = reader.flag("weir.admin.allow-plaintext");
+            Optional<NodeSettings.AdminTls> tls = tls(reader, problems);
+            if (tls.isEmpty() && !isLoopback(host) && !allowPlaintext) {
+                problems.add("weir.admin.address: is " + host + ", which others can reach, and " + TLS
+                        + " is missing (expected certificate and key; weir cert local creates them for testing; or "
+                        + "weir.admin.allow-plaintext = true, which exposes tokens on the network)");
+            }
+            return new NodeSettings.Admin(address, token, hosts, tls, AdminOidcSettings.read(reader, problems));
+        }
+
+        private static Optional<NodeSettings.AdminTls> tls(SettingReader reader, List<String> problems) {
+            Optional<Path> certificate = reader.value(TLS + ".certificate", Formation::path, "a PEM file");
+            Optional<Path> key = reader.value(TLS + ".key", Formation::path, "a PEM file");
+            Optional<Path> trust = reader.value(TLS + ".trust", Formation::path, "a PEM file");
+            boolean required = reader.flag(TLS + ".required");
+            NodeSettings.AdminClients clients = roles(reader, TLS + ".", CLIENTS);
+            if (certificate.isPresent() != key.isPresent()) {
+                problems.add(TLS + ": is not complete (expected certificate and key)");
+            }
+            if (certificate.isEmpty() && (trust.isPresent() || required || clients.isAny())) {
+                problems.add(
+                        TLS + ".certificate: is missing (client certificate settings require certificate and key)");
+            }
+            if (trust.isEmpty() && (required || clients.isAny())) {
+                problems.add(TLS + ".trust: is missing (expected the CAs of client certificates)");
+            }
+            return certificate.isPresent() && key.isPresent()
+                    ? Optional.of(new NodeSettings.AdminTls(certificate.get(), key.get(), trust, required, clients))
+                    : Optional.empty();
+        }
+
+        /** Reads the members of each role from the lists under {@code prefix}. */
+        static NodeSettings.AdminClients roles(SettingReader reader, String prefix, String expected) {
+            return new NodeSettings.AdminClients(
+                    texts(reader, prefix + "viewers", expected),
+                    texts(reader, prefix + "operators", expected),
+                    texts(reader, prefix + "admins", expected));
+        }
+
+        static List<String> texts(SettingReader reader, String key, String expected) {
+            List<String> texts = new ArrayList<>();
+            for (String text : reader.list(key, AdminSettings::text, expected)) {
+                texts.add(text);
+            }
+            return texts;
+        }
+
+        static Optional<String> text(String text) {
+            return text.isBlank() || text.length() > MAX_LENGTH ? Optional.empty() : Optional.of(text);
+        }
+
+        /** Does no DNS lookup. */
+        static boolean isLoopback(String host) {
+            String lower = host.toLowerCase(Locale.ROOT);
+            return lower.equals("localhost")
+                    || lower.equals("::1")
+                    || lower.equals("[::1]")
+                    || lower.matches("127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}");
+        }
+
+        /** Reads {@code weir.admin.oidc}, the token issuer that the admin API trusts. */
+        private static final class AdminOidcSettings {
+            private static final String KEY = "weir.admin.oidc.";
+            private static final String CLAIM = "a claim's name, e.g. groups or realm_access.roles";
+            private static final String ROLE = "a value of the claim " + KEY + "role-claim";
+
+            private AdminOidcSettings() {}
+
+            static Optional<NodeSettings.AdminOidc> read(SettingReader reader, List<String> problems) {
+                Optional<String> issuer =
+                        reader.value(KEY + "issuer", AdminSettings::text, "the issuer exactly as in its tokens");
+                List<String> audience = AdminSettings.texts(reader, KEY + "audience", "the audience of the tokens");
+                Optional<URI> jwks = reader.value(KEY + "jwks", WebAddresses::secure, WebAddresses.SECURE);
+                Optional<Path> trust = reader.value(KEY + "trust", Formation::path, "a PEM file");
+                Optional<String> name = reader.value(KEY + "name-claim", AdminSettings::text, CLAIM);
+                Optional<String> role = reader.value(KEY + "role-claim", AdminSettings::text, CLAIM);
+                NodeSettings.AdminClients roles = AdminSettings.roles(reader, KEY, ROLE);
+                if (issuer.isEmpty()) {
+                    boolean rest = !audience.isEmpty() || jwks.isPresent() || trust.isPresent() || roles.isAny();
+                    if (rest || name.isPresent() || role.isPresent()) {
+                        problems.add(KEY + "issuer: is missing (expected the issuer exactly as in its tokens)");
+                    }
+                    return Optional.empty();
+                }
+                check(issuer.get(), audience, jwks, roles, problems);
+                return Optional.of(new NodeSettings.AdminOidc(
+                        issuer.get(), audience, jwks, trust, name.orElse("sub"), role.orElse("groups"), roles));
+            }
+
+            private static void check(
+                    String issuer,
+                    List<String> audience,
+                    Optional<URI> jwks,
+                    NodeSettings.AdminClients roles,
+                    List<String> problems) {
+                if (audience.isEmpty()) {
+                    problems.add(KEY
+                            + "audience: is missing (without it, tokens issued for other services would be accepted)");
+                }
+                if (!roles.isAny()) {
+                    problems.add(
+                            KEY + "viewers: is missing, as are operators and admins (expected at least one of them)");
+                }
+                if (jwks.isEmpty() && WebAddresses.secure(issuer).isEmpty()) {
+                    problems.add(KEY + "issuer: cannot be used for key discovery (expected " + WebAddresses.SECURE
+                            + ", or " + KEY + "jwks as well)");
+                }
+            }
         }
     }
 }

@@ -1,10 +1,13 @@
 package io.weir.config.formation;
 
 import com.typesafe.config.Config;
+import io.weir.config.formation.Formation.AdminSettings;
+import io.weir.config.model.EnumWords;
 import io.weir.config.model.HostPort;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -216,5 +219,42 @@ public record NodeSettings(
         record Stdout() implements Target {}
 
         record File(Path path) implements Target {}
+    }
+
+    /** The behaviour of a node that cannot reach a majority. */
+    public enum Isolated {
+        /** Keeps serving with its last known state. */
+        SERVE,
+        /** Keeps serving, but rejects requests that rely on a credential, which may have been revoked. */
+        REFUSE_CREDENTIALS,
+        /** Shuts down. */
+        STOP;
+
+        static final String WORDS = "serve, refuse-credentials, stop";
+
+        static Optional<Isolated> of(String text) {
+            return Arrays.stream(values())
+                    .filter(each -> EnumWords.of(each).equals(text))
+                    .findFirst();
+        }
+    }
+
+    /** How other nodes are discovered. */
+    public enum Profile {
+        /** On this machine; a cluster of one unless seeds are named. */
+        LOCAL,
+        /** At fixed addresses. */
+        STATIC,
+        /** Behind the DNS name of a headless service. */
+        KUBERNETES
+    }
+
+    /** The I/O transport of the data plane. */
+    public enum Transport {
+        /** The first available transport. */
+        AUTO,
+        IO_URING,
+        EPOLL,
+        NIO
     }
 }

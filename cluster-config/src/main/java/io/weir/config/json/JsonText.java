@@ -7,14 +7,22 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.Problem.Fault;
 import io.weir.protocol.http.value.Utf8;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,5 +192,125 @@ public final class JsonText {
 
     private void refusal(@Nullable JsonLevel at, boolean next, String what) {
         refused = LIMITS.withErrors(List.of(Fault.at(JsonLevel.pointer(at, next), what)));
+    }
+
+    /** An object or array that is being read. */
+    public static final class JsonLevel {
+        private static final int MAX_POINTER_LENGTH = 200;
+
+        private final @Nullable JsonLevel parent;
+        private final boolean object;
+        private final JsonNode node;
+        private final Set<String> names;
+        private String name = "";
+        private int count;
+
+        /** @param wanted whether to build a tree */
+        JsonLevel(@Nullable JsonLevel parent, boolean object, boolean wanted) {
+            this.parent = parent;
+            this.object = object;
+            this.names = object ? new HashSet<>() : Set.of();
+            if (!wanted) {
+                node = NullNode.instance;
+            } else {
+                node = object ? JsonNodeFactory.instance.objectNode() : JsonNodeFactory.instance.arrayNode();
+            }
+        }
+
+        @Nullable
+        JsonLevel parent() {
+            return parent;
+        }
+
+        boolean isObject() {
+            return object;
+        }
+
+        JsonNode node() {
+            return node;
+        }
+
+        /** Members or items so far. */
+        int count() {
+            return count;
+        }
+
+        /** Starts a member. Returns false for a duplicate name. */
+        boolean name(String next) {
+            name = next;
+            count++;
+            return names.add(next);
+        }
+
+        void put(JsonNode value) {
+            if (!object) {
+                count++;
+            }
+            if (node instanceof ObjectNode members) {
+                members.set(name, value);
+            } else if (node instanceof ArrayNode items) {
+                items.add(value);
+            }
+        }
+
+        /** The JSON Pointer (RFC 6901) of the last or {@code next} child of {@code level}; the root if it is null. */
+        static String pointer(@Nullable JsonLevel level, boolean next) {
+            StringBuilder pointer = new StringBuilder();
+            for (JsonLevel at = level; at != null; at = at.parent) {
+                int item = next && at == level ? at.count : at.count - 1;
+                pointer.insert(0, "/" + (at.object ? JsonPointer.escaped(at.name) : String.valueOf(item)));
+            }
+            return shortened(pointer.toString());
+        }
+
+        /** Truncates, so that client input cannot inflate the error response. */
+        public static String shortened(String pointer) {
+            return pointer.length() <= MAX_POINTER_LENGTH ? pointer : pointer.substring(0, MAX_POINTER_LENGTH) + "...";
+        }
+    }
+
+    /**
+     * Parses JSON numbers exactly, where the library would use doubles. Bounded, because arithmetic on {@code 1e999999999}
+     * would take minutes.
+     */
+    public static final class JsonNumber {
+        static final String EXPECTED = "is a number of more than 100 characters, or beyond e999";
+        private static final int MAX_LENGTH = 100;
+        private static final int MAX_INT_LENGTH = 9;
+        private static final int MAX_EXPONENT = 999;
+
+        private JsonNumber() {}
+
+        /** Null when it is out of bounds. {@code text} is a number by RFC 8259 §6. */
+        public static @Nullable JsonNode of(String text) {
+            int length = text.length();
+            if (length > MAX_LENGTH) {
+                return null;
+            }
+            boolean whole = true;
+            for (int i = 0; i < length; i++) {
+                char c = text.charAt(i);
+                if (c == 'e' || c == 'E') {
+                    return scaled(text, i);
+                }
+                whole &= c != '.';
+            }
+            return whole && length <= MAX_INT_LENGTH
+                    ? IntNode.valueOf(Integer.parseInt(text))
+                    : DecimalNode.valueOf(new BigDecimal(text));
+        }
+
+        private static @Nullable JsonNode scaled(String text, int exponentAt) {
+            int digits = exponentAt + 1;
+            if (text.charAt(digits) == '+' || text.charAt(digits) == '-') {
+                digits++;
+            }
+            while (digits < text.length() - 1 && text.charAt(digits) == '0') {
+                digits++;
+            }
+            boolean near =
+                    text.length() - digits <= 3 && Integer.parseInt(text, digits, text.length(), 10) <= MAX_EXPONENT;
+            return near ? DecimalNode.valueOf(new BigDecimal(text)) : null;
+        }
     }
 }

@@ -271,4 +271,37 @@ public sealed interface Credential {
      * @param consumer the consumer to attribute them to, if any
      */
     record Anonymous(Optional<String> consumer) implements Credential {}
+
+    /**
+     * Maps token claims to an identity. Claim names may be dotted paths: {@code realm_access.roles}.
+     *
+     * @param consumer the claim that identifies the caller
+     * @param declaredOnly admits only configured consumers
+     * @param byName also matches a configured consumer by name, without a declared subject
+     * @param scopes the claim with the scopes
+     * @param groups the claim with additional groups, if any
+     */
+    record ClaimMapping(String consumer, boolean declaredOnly, boolean byName, String scopes, Optional<String> groups) {
+        public static final ClaimMapping DEFAULT = new ClaimMapping("sub", false, true, "scope", Optional.empty());
+    }
+
+    /** The source of the keys that verify an issuer's tokens. */
+    sealed interface TokenKeys {
+        /**
+         * Found through OpenID Connect Discovery (§4).
+         *
+         * @param document the discovery URL; empty for the issuer's well-known location
+         * @param trust CAs as PEM; empty uses the system trust store
+         */
+        record Discovered(Optional<URI> document, Optional<SecretRef> trust) implements TokenKeys {}
+
+        /** A JWK set (RFC 7517 §5) that the issuer publishes. */
+        record Published(URI uri, Optional<SecretRef> trust) implements TokenKeys {}
+
+        /** A JWK set, or PEM public keys or certificates, stored on each node. */
+        record Kept(SecretRef text) implements TokenKeys {}
+
+        /** A secret that is shared with the issuer, for HS256, HS384 and HS512: at least 32 bytes. */
+        record Shared(SecretRef secret) implements TokenKeys {}
+    }
 }

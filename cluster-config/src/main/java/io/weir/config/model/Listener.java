@@ -1,6 +1,10 @@
 package io.weir.config.model;
 
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -31,5 +35,95 @@ public record Listener(
     public Listener {
         trusted = List.copyOf(trusted);
         protocols = List.copyOf(protocols);
+    }
+
+    /**
+     * Limits on clients.
+     *
+     * @param headBytes request line and headers together
+     * @param fields number of headers
+     * @param bodyBytes request body; 0 means unbounded
+     * @param connections open connections per node; 0 means unbounded
+     * @param streams concurrent streams per HTTP/2 connection
+     */
+    public record ListenerLimits(
+            int headBytes, int fields, long bodyBytes, int connections, int streams, PerAddress perAddress) {
+        public static final ListenerLimits DEFAULT =
+                new ListenerLimits(32 * 1024, 128, 0, 0, 128, PerAddress.UNBOUNDED);
+
+        /**
+         * Limits per client address (IPv6: per /64) and node.
+         *
+         * @param connections open connections; 0 means unbounded
+         * @param newPerSecond new connections; 0 means unbounded
+         * @param burst of new connections, at least 1
+         */
+        public record PerAddress(int connections, double newPerSecond, int burst) {
+            public static final PerAddress UNBOUNDED = new PerAddress(0, 0, 1);
+        }
+    }
+
+    /**
+     * A TCP proxy listener.
+     *
+     * @param byName upstreams by lower-case SNI name, exact or {@code *.example.com}; empty disables SNI routing
+     * @param to the default upstream; empty rejects unmatched connections
+     */
+    public record ListenerTcp(Map<String, String> byName, Optional<String> to) {
+        public ListenerTcp {
+            byName = Collections.unmodifiableMap(new LinkedHashMap<>(byName));
+        }
+    }
+
+    /**
+     * Client timeouts.
+     *
+     * @param head from the first byte of a request head to its last
+     * @param idle a keep-alive connection without a request
+     * @param body between two reads of a request body or two writes of a response
+     */
+    public record ListenerTimeouts(Duration head, Duration idle, Duration body) {
+        public static final ListenerTimeouts DEFAULT =
+                new ListenerTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(75), Duration.ofSeconds(60));
+    }
+
+    /**
+     * TLS on a listener.
+     *
+     * @param certificates at least one name; selected by SNI
+     * @param standard served when SNI is absent or unmatched; defaults to the first
+     * @param strictSni rejects such clients instead
+     * @param protocols offered by ALPN, in order of preference
+     * @param client client certificate authentication
+     */
+    public record ListenerTls(
+            List<String> certificates,
+            Optional<String> standard,
+            boolean strictSni,
+            TlsProfile profile,
+            List<String> protocols,
+            Optional<Client> client) {
+        /** All supported protocols, in their default order. */
+        public static final List<String> PROTOCOLS = List.of("h2", "http/1.1");
+
+        public ListenerTls {
+            certificates = List.copyOf(certificates);
+            protocols = List.copyOf(protocols);
+        }
+
+        /** Whether a client certificate is required. */
+        public enum Mode {
+            OPTIONAL,
+            REQUIRED
+        }
+
+        /**
+         * Client certificate verification.
+         *
+         * @param trust the accepted CAs, as PEM
+         * @param crl their revocation lists, as PEM
+         * @param forward passes the certificate to the backend (RFC 9440)
+         */
+        public record Client(SecretRef trust, Mode mode, Optional<SecretRef> crl, boolean forward) {}
     }
 }

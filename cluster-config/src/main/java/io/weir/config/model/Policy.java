@@ -1,5 +1,8 @@
 package io.weir.config.model;
 
+import io.weir.config.model.Template.Variable;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,4 +96,60 @@ public interface Policy {
 
     /** Edits request and response headers. */
     record Headers(String name, FieldEdits request, FieldEdits response) implements Policy {}
+
+    /**
+     * The number of failed logins allowed before throttling.
+     *
+     * @param failures per name and address, 1 to 10,000; the limits per name and per address are ten times that
+     * @param per the period in which that many failures expire, from one second to one day
+     */
+    record Guessing(int failures, Duration per) {
+        public static final Guessing DEFAULT = new Guessing(10, Duration.ofMinutes(1));
+    }
+
+    /** The credentials that a request must have. */
+    sealed interface Requirement {
+        /** All credentials in the tree, in order. */
+        List<Credential> credentials();
+
+        record One(Credential credential) implements Requirement {
+            @Override
+            public List<Credential> credentials() {
+                return List.of(credential);
+            }
+        }
+
+        /** The first valid credential wins. */
+        record AnyOf(List<Requirement> items) implements Requirement {
+            public AnyOf {
+                items = List.copyOf(items);
+            }
+
+            @Override
+            public List<Credential> credentials() {
+                return items.stream()
+                        .flatMap(item -> item.credentials().stream())
+                        .toList();
+            }
+        }
+
+        /** All must be valid. The first determines the identity; scopes and claims are merged. */
+        record AllOf(List<Requirement> items) implements Requirement {
+            public AllOf {
+                items = List.copyOf(items);
+            }
+
+            @Override
+            public List<Credential> credentials() {
+                return items.stream()
+                        .flatMap(item -> item.credentials().stream())
+                        .toList();
+            }
+        }
+
+        static Requirement anyOf(Credential... credentials) {
+            return new AnyOf(
+                    Arrays.stream(credentials).<Requirement>map(One::new).toList());
+        }
+    }
 }

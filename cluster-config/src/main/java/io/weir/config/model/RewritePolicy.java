@@ -1,5 +1,6 @@
 package io.weir.config.model;
 
+import io.weir.config.model.Template.Variable;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.weir.config.model;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -45,5 +46,77 @@ public record Template(List<Part> parts) {
             }
         }
         return text.toString();
+    }
+
+    /**
+     * A {@link Template} variable: {@code path.id}, {@code consumer.name}, {@code request.header.x}.
+     *
+     * @param name the path parameter, query parameter, header or claim; empty for other kinds
+     */
+    public record Variable(Kind kind, String name) {
+        public enum Kind {
+            /** The suffix matched by {@code /**} in the route's path. */
+            PATH_REST("path.**", false),
+            PATH("path.", true),
+            QUERY("query.", true),
+            CONSUMER_NAME("consumer.name", false),
+            CONSUMER_GROUPS("consumer.groups", false),
+            CONSUMER_PLAN("consumer.plan", false),
+            JWT("jwt.", true),
+            REQUEST_HEADER("request.header.", true),
+            REQUEST_METHOD("request.method", false),
+            REQUEST_HOST("request.host", false),
+            REQUEST_PATH("request.path", false),
+            REQUEST_ID("request.id", false),
+            CLIENT_ADDRESS("client.address", false),
+            API_NAME("api.name", false),
+            API_VERSION("api.version", false),
+            RESPONSE_HEADER("response.header.", true),
+            RESPONSE_STATUS("response.status", false);
+
+            private final String word;
+            private final boolean named;
+
+            Kind(String word, boolean named) {
+                this.word = word;
+                this.named = named;
+            }
+
+            /** The variable's full name, or its prefix if a name follows. */
+            public String word() {
+                return word;
+            }
+
+            /** Whether a name follows. */
+            public boolean isNamed() {
+                return named;
+            }
+
+            /** Whether it is available only after the backend has responded. */
+            public boolean isOfAnswer() {
+                return this == RESPONSE_HEADER || this == RESPONSE_STATUS;
+            }
+
+            /** Whether it describes the consumer. */
+            public boolean isOfConsumer() {
+                return this == CONSUMER_NAME || this == CONSUMER_GROUPS || this == CONSUMER_PLAN;
+            }
+        }
+
+        /** Empty if the variable is unknown. The name part is not validated. */
+        public static Optional<Variable> of(String text) {
+            return Arrays.stream(Kind.values())
+                    .filter(kind -> kind.named
+                            ? text.startsWith(kind.word) && text.length() > kind.word.length()
+                            : text.equals(kind.word))
+                    .map(kind -> new Variable(kind, text.substring(kind.word.length())))
+                    .findFirst();
+        }
+
+        /** In configuration syntax. */
+        @Override
+        public String toString() {
+            return kind.word + name;
+        }
     }
 }

@@ -1,7 +1,16 @@
 package io.weir.config.model;
 
+import io.weir.config.balance.Balancer;
+import io.weir.config.balance.First;
+import io.weir.config.balance.LeastRequest;
+import io.weir.config.balance.RendezvousHash;
+import io.weir.config.balance.SmoothRoundRobin;
+import io.weir.config.balance.WeightedRandom;
+import io.weir.protocol.grpc.GrpcCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A group of equivalent endpoints. Connections are plaintext without {@code tls}.
@@ -52,5 +61,173 @@ public record Upstream(
                 tls,
                 proxyProtocol,
                 PathHandling.NONE);
+    }
+
+    /**
+     * How an endpoint is chosen.
+     *
+     * @param key what is hashed; present exactly for {@link Kind#HASH}
+     */
+    public record Balance(Kind kind, Optional<RequestKey> key) {
+        public static final Balance ROUND_ROBIN = new Balance(Kind.ROUND_ROBIN, Optional.empty());
+
+        /** The strategies, each with its configuration keyword and implementation. */
+        public enum Kind {
+            ROUND_ROBIN("round-robin", SmoothRoundRobin::new),
+            WEIGHTED_RANDOM("weighted-random", (endpoints, seed) -> new WeightedRandom()),
+            LEAST_REQUEST("least-request", (endpoints, seed) -> new LeastRequest()),
+            FIRST("first", (endpoints, seed) -> new First()),
+            /** Written as {@code { hash: KEY }}. */
+            HASH("hash", (endpoints, seed) -> new RendezvousHash());
+
+            private final String word;
+            private final Factory factory;
+
+            Kind(String word, Factory factory) {
+                this.word = word;
+                this.factory = factory;
+            }
+
+            public String word() {
+                return word;
+            }
+
+            /** @param seed random per event loop, so that loops do not all start with the first endpoint */
+            public Balancer balancer(int endpoints, long seed) {
+                return factory.make(endpoints, seed);
+            }
+
+            private interface Factory {
+                Balancer make(int endpoints, long seed);
+            }
+        }
+    }
+
+    /**
+     * Health checking of an upstream's endpoints.
+     *
+     * @param panicPercent below this percentage of healthy endpoints, all are used; 0 to 100
+     */
+    public record Health(Optional<Active> active, Passive passive, int panicPercent) {
+        /** Active checks: unhealthy after {@code fall} consecutive failures, healthy after {@code rise} successes. */
+        public record Active(Probe probe, Duration interval, Duration timeout, int rise, int fall, int probers) {}
+
+        public sealed interface Probe {
+            /** Healthy: any status in [{@code statusFrom}, {@code statusTo}]. */
+            record Http(String path, Optional<String> host, int statusFrom, int statusTo) implements Probe {}
+
+            /** Healthy: {@code grpc.health.v1} reports {@code service} as serving. An empty name checks the whole server. */
+            record Grpc(String service, Optional<String> host) implements Probe {}
+
+            /** Healthy: the connection opens. */
+            record Tcp() implements Probe {}
+        }
+
+        /** Ejects an endpoint for {@code ejection} after consecutive request failures; 0 disables it. */
+        public record Passive(int consecutiveFailures, Duration ejection) {
+            public static final Passive DEFAULT = new Passive(5, Duration.ofSeconds(10));
+        }
+    }
+
+    /**
+     * @param connections open connections per node and endpoint; 0 means unbounded
+     * @param pending exchanges per node and endpoint that wait for a connection; 0 means none may wait once {@code connections} is reached
+     */
+    public record UpstreamLimits(int connections, int pending) {
+        public static final UpstreamLimits DEFAULT = new UpstreamLimits(0, 1024);
+    }
+
+    /** The protocol used to reach an upstream's endpoints. */
+    public enum UpstreamProtocol {
+        HTTP_1_1("http/1.1"),
+        /** HTTP/2: with prior knowledge in plaintext (RFC 9113 §3.3); over TLS the endpoint must negotiate it. */
+        H2("h2"),
+        /** Negotiated by ALPN. */
+        AUTO("auto");
+
+        private final String word;
+
+        UpstreamProtocol(String word) {
+            this.word = word;
+        }
+
+        /** In configuration syntax. */
+        public String word() {
+            return word;
+        }
+    }
+
+    /**
+     * @param connect until the connection is open
+     * @param response from the request's last byte to the response head
+     * @param idle between two bytes of a response, and how long an unused connection is kept
+     * @param total the whole exchange, including retries; zero means none
+     */
+    public record UpstreamTimeouts(Duration connect, Duration response, Duration idle, Duration total) {
+        public static final UpstreamTimeouts DEFAULT = new UpstreamTimeouts(
+                Duration.ofSeconds(1), Duration.ofSeconds(15), Duration.ofSeconds(60), Duration.ZERO);
+    }
+
+    /**
+     * TLS to an upstream's endpoints.
+     *
+     * @param trust CAs as PEM; empty uses the system trust store
+     * @param serverName sent as SNI and required in the certificate; empty uses the endpoint's host
+     * @param verify false disables certificate verification
+     * @param certificate the name of the client certificate
+     */
+    public record UpstreamTls(
+            Optional<SecretRef> trust,
+            Optional<String> serverName,
+            boolean verify,
+            Optional<String> certificate,
+            TlsProfile profile) {
+        /** Verifies against the system trust store. */
+        public static final UpstreamTls DEFAULT =
+                new UpstreamTls(Optional.empty(), Optional.empty(), true, Optional.empty(), TlsProfile.INTERMEDIATE);
+    }
+
+    /** The version of HAProxy's PROXY protocol, which sends the client address at the start of a connection. */
+    public enum ProxyProtocol {
+        /** A line of text. */
+        V1,
+        /** Binary. */
+        V2
+    }
+
+    /**
+     * The retry policy of an upstream.
+     *
+     * @param attempts retries after the first attempt; 0 to 10
+     * @param statuses response statuses to retry, e.g. 503
+     * @param codes gRPC codes to retry if no response data preceded them, whether or not the call is idempotent
+     * @param budgetPercent limits retries to this percentage of active requests; 3 concurrent retries are always allowed
+     */
+    public record Retry(
+            int attempts, Set<Condition> on, Set<Integer> statuses, Set<GrpcCode> codes, int budgetPercent) {
+        /** Two retries on other endpoints, after a connect failure or a reset before the response. */
+        public static final Retry DEFAULT =
+                new Retry(2, Set.of(Condition.CONNECT_FAILURE, Condition.RESET), Set.of(), Set.of(), 20);
+
+        public enum Condition {
+            CONNECT_FAILURE,
+            RESET,
+            TIMEOUT
+        }
+
+        public Retry {
+            on = Set.copyOf(on);
+            statuses = Set.copyOf(statuses);
+            codes = Set.copyOf(codes);
+        }
+    }
+
+    /** Session persistence: a signed cookie that names the endpoint, or a learned key owned by the session partitions. */
+    public sealed interface Sticky {
+        /** @param name cookie name */
+        record Cookie(String name) implements Sticky {}
+
+        /** @param idle the time after which an unused assignment expires */
+        record Learned(RequestKey key, Duration idle) implements Sticky {}
     }
 }

@@ -2,10 +2,12 @@ package io.weir.config.parse;
 
 import io.weir.config.adapt.Proof;
 import io.weir.config.adapt.RulePlaces;
-import io.weir.config.model.Adaptation;
 import io.weir.config.model.AdaptationRule;
-import io.weir.config.model.ValuePlace;
+import io.weir.config.model.AdaptationRule.ValuePlace;
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.AdaptationRuleReader.Side;
+import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Place.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

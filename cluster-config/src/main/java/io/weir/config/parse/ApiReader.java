@@ -1,9 +1,11 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.Action;
-import io.weir.config.model.Adaptation;
 import io.weir.config.model.Api;
-import io.weir.config.model.Rewrite;
+import io.weir.config.model.Api.Adaptation;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Route.Rewrite;
+import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.RouteReader.ActionReader;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Credential;
-import io.weir.config.model.Guessing;
 import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Requirement;
+import io.weir.config.model.Policy.Guessing;
+import io.weir.config.model.Policy.Requirement;
 import io.weir.config.parse.Tree.Scalar;
 import java.time.Duration;
 import java.util.ArrayList;

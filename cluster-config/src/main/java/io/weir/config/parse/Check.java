@@ -1,7 +1,9 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.GatewayDocument;
-import io.weir.config.size.HeapFullException;
+import io.weir.config.parse.ParseResult.Mistake;
+import io.weir.config.parse.Place.Position;
+import io.weir.config.size.HeapGuard.HeapFullException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

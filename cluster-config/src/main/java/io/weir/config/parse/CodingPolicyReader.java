@@ -3,6 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.CodingPolicy.Compress;
 import io.weir.config.model.CodingPolicy.Decompress;
 import io.weir.config.model.ContentCoding;
+import io.weir.config.parse.Fields.Numbers;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;

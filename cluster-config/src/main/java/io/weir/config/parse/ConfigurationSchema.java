@@ -3,6 +3,8 @@ package io.weir.config.parse;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.parse.ParseResult.Mistake;
+import io.weir.config.parse.Place.Path;
 import io.weir.config.size.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

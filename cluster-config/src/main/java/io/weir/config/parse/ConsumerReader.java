@@ -1,10 +1,11 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.PasswordHash;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.model.SignatureKey;
+import io.weir.config.parse.Reading.Names;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;

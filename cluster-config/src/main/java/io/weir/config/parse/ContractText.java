@@ -1,5 +1,8 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.ParseResult.Mistake;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Tree.SyntaxException;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.BrowserPolicy.Csrf;
+import io.weir.config.parse.CorsReader.Origins;
 
 /** Reads {@code csrf}. */
 final class CsrfReader {

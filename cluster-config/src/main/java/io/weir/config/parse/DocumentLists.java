@@ -7,6 +7,11 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Upstream;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.RevisionReader.ReadText;
+import io.weir.config.parse.Tree.ListItems;
 import io.weir.config.size.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,8 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The top-level lists of a configuration, filled during parsing. */
@@ -151,6 +158,30 @@ final class DocumentLists implements ListItems {
 
         private int[] starts() {
             return regular ? Arrays.copyOf(starts, count) : new int[0];
+        }
+    }
+
+    /** Reads one of {@code policies}. */
+    private static final class PolicyReader {
+        private PolicyReader() {}
+
+        /** Null if it is not a valid policy. */
+        static @Nullable Policy read(Fields fields) {
+            String name = fields.reading().names().declare(Names.Kind.POLICY, fields);
+            List<Optional<? extends Policy>> read = PolicyKind.all().stream()
+                    .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
+                    .toList();
+            fields.later("jwt", "quota", "concurrency", "mirror", "fault")
+                    .later("body", "timeout")
+                    .end();
+            if (PolicyKind.all().stream()
+                            .filter(kind -> fields.has(kind.word()))
+                            .count()
+                    != 1) {
+                String kinds = PolicyKind.all().stream().map(PolicyKind::word).collect(Collectors.joining(", "));
+                fields.mistakes().add(fields.place(), "a policy must have exactly one kind", "one of " + kinds);
+            }
+            return read.stream().flatMap(Optional::stream).findFirst().orElse(null);
         }
     }
 }

@@ -1,9 +1,16 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.Defaults;
 import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayDocument.Defaults;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Tree.SyntaxException;
+import io.weir.config.parse.UpstreamReader.PathHandlingReader;
 import io.weir.config.size.HeapGuard;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Parses and validates a YAML or JSON configuration, reporting all errors at once. Stateless, thread-safe. */
 public final class DocumentReader {
@@ -16,7 +23,7 @@ public final class DocumentReader {
 
     /**
      * @param fileName used in errors; {@code .json} forces JSON, otherwise the format is detected
-     * @throws io.weir.config.size.HeapFullException if the heap is too small for the configuration
+     * @throws io.weir.config.size.HeapGuard.HeapFullException if the heap is too small for the configuration
      */
     public static ParseResult read(String text, String fileName) {
         return read(text, fileName, HeapGuard.start());
@@ -74,5 +81,27 @@ public final class DocumentReader {
                 lists.consumers.items,
                 lists.certificates.items,
                 defaults);
+    }
+
+    /** Reads {@code defaults}. */
+    private static final class DefaultsReader {
+        private DefaultsReader() {}
+
+        static Defaults read(Fields fields) {
+            Defaults defaults = new Defaults(
+                    fields.value("authorize", DefaultsReader::denies, "allow or deny")
+                            .orElse(false),
+                    PathHandlingReader.read(fields));
+            fields.later("timeouts", "limits", "policies", "retry").end();
+            return defaults;
+        }
+
+        private static Optional<Boolean> denies(String text) {
+            return switch (text) {
+                case "deny" -> Optional.of(true);
+                case "allow" -> Optional.of(false);
+                default -> Optional.empty();
+            };
+        }
     }
 }

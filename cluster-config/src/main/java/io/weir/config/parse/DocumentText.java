@@ -1,6 +1,9 @@
 package io.weir.config.parse;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Tree.SyntaxException;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,13 @@
 package io.weir.config.parse;
 
 import io.weir.config.adapt.Proof;
-import io.weir.config.model.Adaptation;
 import io.weir.config.model.Api;
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.GatewayDocument;
+import io.weir.config.parse.ParseResult.Mistake;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Tree.SyntaxException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.HttpsPolicy;
+import io.weir.config.parse.Fields.Numbers;
 import java.time.Duration;
 import java.util.Set;
 

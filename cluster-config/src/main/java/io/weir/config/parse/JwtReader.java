@@ -1,11 +1,11 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.ClaimMapping;
 import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.config.model.Credential.Place;
+import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.Credential.TokenPlace;
 import io.weir.config.model.SecretRef;
-import io.weir.config.model.TokenKeys;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;

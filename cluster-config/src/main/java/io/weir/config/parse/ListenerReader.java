@@ -2,10 +2,23 @@ package io.weir.config.parse;
 
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
-import io.weir.config.model.ListenerLimits;
-import io.weir.config.model.ListenerTcp;
-import io.weir.config.model.ListenerTimeouts;
+import io.weir.config.model.Listener.ListenerLimits;
+import io.weir.config.model.Listener.ListenerLimits.PerAddress;
+import io.weir.config.model.Listener.ListenerTcp;
+import io.weir.config.model.Listener.ListenerTimeouts;
+import io.weir.config.model.Listener.ListenerTls;
+import io.weir.config.model.Listener.ListenerTls.Client;
+import io.weir.config.model.Listener.ListenerTls.Mode;
+import io.weir.config.model.SecretRef;
+import io.weir.config.model.TlsProfile;
+import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.UpstreamReader.ProxyProtocolReader;
+import io.weir.config.parse.UpstreamReader.UpstreamTlsReader;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads one of {@code listeners}. */
@@ -62,5 +75,200 @@ final class ListenerReader {
                 Numbers.duration(fields, "body", normal.body(), least));
         fields.end();
         return timeouts;
+    }
+
+    /** Reads a listener's per-address limits. */
+    private static final class AddressLimitsReader {
+        private static final String RATE = "a rate such as 50/s or 100/m, at most 1000000/s";
+        private static final double FASTEST = 1e6;
+        private static final int MAX_BURST = 10_000;
+
+        private AddressLimitsReader() {}
+
+        /** @param fields of the listener's {@code limits} */
+        static PerAddress read(Fields fields) {
+            int connections = Numbers.integer(fields, "connections-per-address", 0, 0, 10_000_000);
+            double rate = fields.value("new-connections-per-address", AddressLimitsReader::rate, RATE)
+                    .orElse(0.0);
+            int burst = Numbers.integer(fields, "new-connections-burst", usualBurst(rate), 1, MAX_BURST);
+            if (fields.has("new-connections-burst") && !fields.has("new-connections-per-address")) {
+                String message = "has no effect without new-connections-per-address";
+                fields.mistake("new-connections-burst", message, "both, or none");
+            }
+            return new PerAddress(connections, rate, burst);
+        }
+
+        private static Optional<Double> rate(String text) {
+            return Terms.rate(text, FASTEST);
+        }
+
+        /** One second's worth of connections, at least one. */
+        private static int usualBurst(double perSecond) {
+            return (int) Math.min(MAX_BURST, RateLimitReader.defaultBurst(perSecond));
+        }
+    }
+
+    /** Reads a listener's {@code tcp}. */
+    private static final class ListenerTcpReader {
+        private static final String TCP = "a mapping such as { to: database }";
+        private static final String SNI = "a mapping such as { \"db.example.com\": database }";
+
+        private ListenerTcpReader() {}
+
+        static Optional<ListenerTcp> read(Fields listener) {
+            return listener.child("tcp", TCP).map(ListenerTcpReader::tcp);
+        }
+
+        private static ListenerTcp tcp(Fields fields) {
+            ListenerTcp tcp =
+                    new ListenerTcp(byName(fields), fields.value("to", Terms::name, "the name of an upstream"));
+            tcp.to().ifPresent(name -> fields.reading().names().use(Names.Kind.UPSTREAM, name, fields.place("to")));
+            if (!fields.has("to") && !fields.has("sni")) {
+                fields.missing("to", "the name of an upstream, or sni");
+            } else if (fields.has("sni")
+                    && fields.tree("sni") instanceof Tree.Mapping map
+                    && map.entries().isEmpty()) {
+                fields.mistake("sni", "has no names", SNI);
+            }
+            fields.end();
+            return tcp;
+        }
+
+        private static Map<String, String> byName(Fields fields) {
+            Map<String, String> byName = new LinkedHashMap<>();
+            fields.pairs("sni", SNI, (host, upstream, place) -> {
+                Optional<String> name = Terms.hostPattern(host).filter(pattern -> !pattern.startsWith("["));
+                Mistakes mistakes = fields.mistakes();
+                if (name.isEmpty()) {
+                    mistakes.add(place, "is not a valid TLS server name", Terms.HOST);
+                } else if (Terms.name(upstream).isEmpty()) {
+                    mistakes.add(place, "is \"" + upstream + "\"", "the name of an upstream");
+                } else if (byName.putIfAbsent(name.get(), upstream) != null) {
+                    mistakes.add(place, "appears twice", "each name once");
+                } else {
+                    fields.reading().names().use(Names.Kind.UPSTREAM, upstream, place);
+                }
+            });
+            return byName;
+        }
+
+        /** Rejects HTTP-only settings. */
+        static void refuseHttp(Fields listener, Optional<Fields> limits, Optional<Fields> timeouts) {
+            limits.ifPresent(fields -> noMeaning(fields, "head", "fields", "body", "streams"));
+            timeouts.ifPresent(fields -> noMeaning(fields, "idle", "body"));
+            noMeaning(listener, "protocols");
+            boolean perAddress = limits.filter(fields ->
+                            fields.has("connections-per-address") || fields.has("new-connections-per-address"))
+                    .isPresent();
+            if (!perAddress && !listener.has("proxy-protocol")) {
+                noMeaning(listener, "trusted");
+            }
+        }
+
+        private static void noMeaning(Fields fields, String... names) {
+            for (String name : names) {
+                if (fields.has(name)) {
+                    fields.mistake(name, "has no effect on a listener with tcp", "");
+                }
+            }
+        }
+
+        /** TLS is terminated, but the payload is opaque, so ALPN is disabled. */
+        static ListenerTls tls(Fields fields) {
+            ListenerTls tls = ListenerTlsReader.read(fields);
+            noMeaning(fields, "protocols");
+            if (tls.client().filter(ListenerTls.Client::forward).isPresent()) {
+                fields.mistake("client", "has forward, which has no effect on a listener with tcp", "no forward");
+            }
+            return new ListenerTls(
+                    tls.certificates(), tls.standard(), tls.strictSni(), tls.profile(), List.of(), tls.client());
+        }
+    }
+
+    /** Reads a listener's {@code tls}. */
+    private static final class ListenerTlsReader {
+        private static final SecretRef NOWHERE = new SecretRef(SecretRef.Kind.FILE, "");
+
+        private ListenerTlsReader() {}
+
+        static ListenerTls read(Fields fields) {
+            List<String> certificates = certificates(fields);
+            ListenerTls tls = new ListenerTls(
+                    certificates,
+                    standard(fields, certificates),
+                    fields.value("strict-sni", Terms::truth, Terms.TRUTH).orElse(false),
+                    fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
+                            .orElse(TlsProfile.INTERMEDIATE),
+                    ProtocolsReader.tls(fields),
+                    fields.child("client", "a mapping such as { trust: \"file:clients.pem\", mode: optional }")
+                            .map(ListenerTlsReader::client));
+            fields.end();
+            return tls;
+        }
+
+        private static List<String> certificates(Fields fields) {
+            List<String> names =
+                    RouteReader.distinct(fields, "certificates", "the name of one of certificates", Terms::name);
+            names.forEach(
+                    name -> fields.reading().names().use(Names.Kind.CERTIFICATE, name, fields.place("certificates")));
+            if (!fields.has("certificates")) {
+                fields.missing("certificates", "a list of names of certificates");
+            } else if (names.isEmpty()) {
+                fields.mistake("certificates", "has no names", "at least one of certificates");
+            }
+            return names;
+        }
+
+        private static Optional<String> standard(Fields fields, List<String> certificates) {
+            Optional<String> name = fields.value("default", Terms::name, Terms.NAME);
+            if (name.isPresent() && !certificates.contains(name.get())) {
+                String message = "is \"" + name.get() + "\", which is not among the listener's certificates";
+                fields.mistake("default", message, "one of " + String.join(", ", certificates));
+            }
+            return name;
+        }
+
+        private static Client client(Fields fields) {
+            Client client = new Client(
+                    fields.required("trust", Terms::secretRef, Terms.SECRET, NOWHERE),
+                    fields.required("mode", ListenerTlsReader::mode, "optional or required", Mode.REQUIRED),
+                    fields.value("crl", Terms::secretRef, Terms.SECRET),
+                    fields.value("forward", Terms::truth, Terms.TRUTH).orElse(false));
+            fields.end();
+            return client;
+        }
+
+        private static Optional<Mode> mode(String text) {
+            return switch (text) {
+                case "optional" -> Optional.of(Mode.OPTIONAL);
+                case "required" -> Optional.of(Mode.REQUIRED);
+                default -> Optional.empty();
+            };
+        }
+    }
+
+    /** Reads a listener's protocols. */
+    private static final class ProtocolsReader {
+        private ProtocolsReader() {}
+
+        /** The protocols of a plaintext listener. */
+        static List<String> plain(Fields listener) {
+            if (listener.has("tls") && listener.has("protocols")) {
+                listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
+            }
+            return read(listener, Listener.PROTOCOLS, Listener.USUAL_PROTOCOLS);
+        }
+
+        /** The protocols offered by ALPN. */
+        static List<String> tls(Fields tls) {
+            return read(tls, ListenerTls.PROTOCOLS, ListenerTls.PROTOCOLS);
+        }
+
+        private static List<String> read(Fields fields, List<String> known, List<String> usual) {
+            List<String> protocols =
+                    RouteReader.distinct(fields, "protocols", String.join(" or ", known), text -> Optional.of(text)
+                            .filter(known::contains));
+            return protocols.isEmpty() ? usual : protocols;
+        }
     }
 }

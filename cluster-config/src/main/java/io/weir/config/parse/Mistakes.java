@@ -1,5 +1,7 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.ParseResult.Mistake;
+import io.weir.config.parse.Place.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

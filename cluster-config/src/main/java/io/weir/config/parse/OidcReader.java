@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
-import io.weir.config.model.TokenKeys;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.GatewayDocument;
+import io.weir.config.parse.Place.Position;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,5 +39,30 @@ public record ParseResult(Optional<GatewayDocument> document, List<Mistake> mist
     public GatewayDocument orThrow() {
         return document.orElseThrow(() -> new IllegalArgumentException(
                 String.join("\n", mistakes.stream().map(Mistake::toString).toList())));
+    }
+
+    /**
+     * An error in a configuration.
+     *
+     * @param file the source name, e.g. {@code weir.yaml}
+     * @param line 1-based
+     * @param column 1-based
+     * @param path the field, e.g. {@code upstreams[2].timeouts.connect}; empty for the root
+     * @param message the problem
+     * @param expected describes valid values; may be empty
+     */
+    public record Mistake(String file, int line, int column, String path, String message, String expected) {
+        /** Redacts passwords in URLs. */
+        public Mistake {
+            message = WebAddresses.withoutUser(message);
+        }
+
+        /** {@code file:line:column: path: message (expected ...)}. */
+        @Override
+        public String toString() {
+            String where = file + ":" + line + ":" + column + ": ";
+            String field = path.isEmpty() ? "" : path + ": ";
+            return where + field + message + (expected.isEmpty() ? "" : " (expected " + expected + ")");
+        }
     }
 }

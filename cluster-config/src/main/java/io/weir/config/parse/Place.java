@@ -1,7 +1,49 @@
 package io.weir.config.parse;
 
+import org.jspecify.annotations.Nullable;
+
 /** A location in the configuration: text position and field path. */
 public record Place(Position at, Path path) {
     /** For items reused from an earlier text. An error there is located by a full parse. */
     static final Place NOWHERE = new Place(Position.START, Path.ROOT);
+
+    /** A 1-based position in a text. */
+    record Position(int line, int column) {
+        static final Position START = new Position(1, 1);
+    }
+
+    /** A field's path, e.g. {@code upstreams[2].timeouts.connect}. Formatted only when an error needs it. */
+    public static final class Path {
+        static final Path ROOT = new Path(null, "", -1);
+
+        private final @Nullable Path parent;
+        private final String name;
+        private final int index;
+
+        private Path(@Nullable Path parent, String name, int index) {
+            this.parent = parent;
+            this.name = name;
+            this.index = index;
+        }
+
+        public Path field(String field) {
+            return new Path(this, field, -1);
+        }
+
+        public Path item(int position) {
+            return new Path(this, "", position);
+        }
+
+        @Override
+        public String toString() {
+            if (parent == null) {
+                return "";
+            }
+            String before = parent.toString();
+            if (index >= 0) {
+                return before + "[" + index + "]";
+            }
+            return before.isEmpty() ? name : before + "." + name;
+        }
+    }
 }

@@ -1,5 +1,13 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.EnumWords;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.Position;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -35,5 +43,85 @@ record Reading(Mistakes mistakes, Names names, CrossChecks checks, Observer obse
 
         /** @param known the fields that the mapping may have; more may be added later */
         void read(Path mapping, Set<String> known);
+    }
+
+    /** Tracks the names that a configuration declares and references. */
+    static final class Names {
+        enum Kind {
+            LISTENER,
+            UPSTREAM,
+            POLICY,
+            API,
+            ROUTE,
+            CONSUMER,
+            CERTIFICATE;
+
+            String word() {
+                return EnumWords.of(this);
+            }
+        }
+
+        private record Use(Kind kind, String name, Place place) {}
+
+        private final Mistakes mistakes;
+        private final Map<Kind, Map<String, Place>> declared = new EnumMap<>(Kind.class);
+        private final List<Use> uses = new ArrayList<>();
+        private final Map<Object, Object> once = new HashMap<>();
+
+        Names(Mistakes mistakes) {
+            this.mistakes = mistakes;
+        }
+
+        /** Reads and declares the {@code name} field; returns an empty string if it is missing. */
+        String declare(Kind kind, Fields fields) {
+            String name = fields.required("name", Terms::name, Terms.NAME, "");
+            if (name.isEmpty()) {
+                return name;
+            }
+            declare(kind, name, fields.place("name"));
+            return name;
+        }
+
+        void declare(Kind kind, String name, Place place) {
+            Place first = declared.computeIfAbsent(kind, any -> new HashMap<>()).putIfAbsent(name, place);
+            if (first != null) {
+                String where = "there is another " + kind.word() + " \"" + name + "\" in line "
+                        + first.at().line();
+                mistakes.add(place, where, "names that are unique within their list");
+            }
+        }
+
+        /** Where each name of that kind is declared. */
+        Map<String, Position> places(Kind kind) {
+            Map<String, Position> places = new HashMap<>();
+            declared.getOrDefault(kind, Map.of()).forEach((name, place) -> places.put(name, place.at()));
+            return places;
+        }
+
+        void use(Kind kind, String name, Place place) {
+            if (!declared.getOrDefault(kind, Map.of()).containsKey(name)) {
+                uses.add(new Use(kind, name, place));
+            }
+        }
+
+        /** Interns the value: a hundred thousand routes may refer to the same few policies and upstreams. */
+        @SuppressWarnings("unchecked") // equal values have the same type
+        <T> T once(T value) {
+            T first = (T) once.putIfAbsent(value, value);
+            return first == null ? value : first;
+        }
+
+        /** Reports all unresolved references. */
+        void check() {
+            for (Use use : uses) {
+                Map<String, Place> names = declared.getOrDefault(use.kind, Map.of());
+                if (!names.containsKey(use.name) && !mistakes.full()) {
+                    String expected = names.isEmpty() ? "a declared " + use.kind.word() : "";
+                    String message = "there is no " + use.kind.word() + " \"" + use.name + "\""
+                            + Suggestion.didYouMean(use.name, names.keySet());
+                    mistakes.add(use.place, message, expected);
+                }
+            }
+        }
     }
 }

@@ -1,11 +1,11 @@
 package io.weir.config.parse;
 
 import io.weir.config.adapt.RulePlaces;
-import io.weir.config.model.Adaptation;
+import io.weir.config.model.AdaptationRule.ValuePlace;
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
-import io.weir.config.model.ValuePlace;
-import io.weir.config.model.Variable;
+import io.weir.config.model.Template.Variable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

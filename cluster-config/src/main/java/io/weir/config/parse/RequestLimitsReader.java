@@ -1,6 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Protection.RequestLimits;
+import io.weir.config.parse.Fields.Numbers;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -3,6 +3,12 @@ package io.weir.config.parse;
 import io.weir.config.change.SharedItems;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.size.HeapGuard;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -59,5 +65,98 @@ public final class RevisionReader {
     /** YAML parsers count code points, and a directive changes the meaning of the whole text. */
     private static boolean hasPlainOffsets(String text) {
         return text.codePointCount(0, text.length()) == text.length() && !text.startsWith("%") && !text.contains("\n%");
+    }
+
+    /**
+     * The last parsed text and its result. The next text usually differs in one place, so list items before and after it
+     * can be reused.
+     *
+     * @param starts the character offset of each list item
+     */
+    record ReadText(String text, GatewayDocument document, Map<String, int[]> starts) {
+        private static final int BLOCK = 1024;
+        static final ReadText NONE = new ReadText("", GatewayDocument.EMPTY, Map.of());
+
+        /**
+         * A run of unchanged items omitted from the new text.
+         *
+         * @param at the offset of the following item in the shortened text
+         * @param length the number of characters omitted
+         * @param from the 0-based index of the first item in the old configuration
+         * @param shift the change in offset from the old text to the new
+         */
+        record Run(String field, int at, int length, int from, int to, int shift) {}
+
+        /** A text without the items of {@code runs}, in the order of the text. */
+        record Shortened(String text, Deque<Run> runs) {}
+
+        /**
+         * Omits unchanged items from {@code next}. Keeps the last item of each list, whose end is unknown, and the first
+         * item after the change, which shows whether the change affects the rest.
+         */
+        Shortened shorten(String next) {
+            int prefix = commonStart(next);
+            int shift = next.length() - text.length();
+            int same = text.length() - commonEnd(next, Math.min(text.length(), next.length()) - prefix);
+            List<Run> runs = new ArrayList<>();
+            for (Map.Entry<String, int[]> list : starts.entrySet()) {
+                int[] at = list.getValue();
+                int last = at.length - 1;
+                int before = 0;
+                while (before < last && at[before + 1] <= prefix) {
+                    before++;
+                }
+                int after = before;
+                while (after < last && at[after] < same) {
+                    after++;
+                }
+                add(runs, list.getKey(), at, 0, before, 0);
+                add(runs, list.getKey(), at, after + 1, last, shift);
+            }
+            runs.sort(Comparator.comparingInt(Run::at));
+            return without(runs, next);
+        }
+
+        private int commonStart(String next) {
+            int most = Math.min(text.length(), next.length());
+            int at = 0;
+            while (at + BLOCK <= most && text.regionMatches(at, next, at, BLOCK)) {
+                at += BLOCK;
+            }
+            while (at < most && text.charAt(at) == next.charAt(at)) {
+                at++;
+            }
+            return at;
+        }
+
+        private int commonEnd(String next, int most) {
+            int count = 0;
+            while (count + BLOCK <= most
+                    && text.regionMatches(text.length() - count - BLOCK, next, next.length() - count - BLOCK, BLOCK)) {
+                count += BLOCK;
+            }
+            while (count < most && text.charAt(text.length() - 1 - count) == next.charAt(next.length() - 1 - count)) {
+                count++;
+            }
+            return count;
+        }
+
+        private static void add(List<Run> runs, String field, int[] at, int from, int to, int shift) {
+            if (to > from) {
+                runs.add(new Run(field, at[from] + shift, at[to] - at[from], from, to, shift));
+            }
+        }
+
+        private static Shortened without(List<Run> runs, String next) {
+            StringBuilder rest = new StringBuilder();
+            Deque<Run> placed = new ArrayDeque<>();
+            int end = 0;
+            for (Run run : runs) {
+                rest.append(next, end, run.at);
+                placed.add(new Run(run.field, rest.length(), run.length, run.from, run.to, run.shift));
+                end = run.at + run.length;
+            }
+            return new Shortened(rest.append(next, end, next.length()).toString(), placed);
+        }
     }
 }

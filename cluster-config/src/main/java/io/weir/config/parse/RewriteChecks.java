@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
-import io.weir.config.model.Variable;
+import io.weir.config.model.Template.Variable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,9 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Api;
-import io.weir.config.model.Match;
 import io.weir.config.model.Route;
+import io.weir.config.model.Route.Match;
+import io.weir.config.parse.Warnings.AmbiguityWarnings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,8 @@
 package io.weir.config.parse;
 
+import io.weir.config.model.BrowserPolicy.SecurityField;
 import io.weir.config.model.BrowserPolicy.SecurityHeaders;
-import io.weir.config.model.SecurityField;
+import io.weir.config.parse.CorsReader.Origins;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Template;
-import io.weir.config.model.Variable;
+import io.weir.config.model.Template.Variable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Template;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.Position;
 import java.util.Optional;
 
 /** Parses templates inside JSON values, which the configuration stores as text. Stateless. */

@@ -3,6 +3,8 @@ package io.weir.config.parse;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.SecretRef;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -19,6 +21,11 @@ import java.util.regex.Pattern;
  * values for error messages.
  */
 public final class Terms {
+    private static final Pattern V4 =
+            Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)");
+    /** Excludes groups of more than four digits, which only the JDK accepts. */
+    private static final Pattern V6_CHARACTERS = Pattern.compile("(?!.*[0-9a-fA-F]{5})[0-9a-fA-F:.]{2,45}");
+
     public static final String SCOPE = "a scope (visible ASCII without quotes or backslashes)";
     public static final String NAME = "a name of letters, digits, '.', '_' or '-', at most 100";
     public static final String ADDRESS = "host:port, e.g. 10.0.0.11:9001 or [::1]:9001";
@@ -184,7 +191,7 @@ public final class Terms {
             return isName(host.substring(2)) ? Optional.of(host) : Optional.empty();
         }
         boolean bracketed = host.startsWith("[") && host.endsWith("]");
-        boolean good = bracketed ? Addresses.isV6(host.substring(1, host.length() - 1)) : isName(host);
+        boolean good = bracketed ? isV6(host.substring(1, host.length() - 1)) : isName(host);
         return good ? Optional.of(host) : Optional.empty();
     }
 
@@ -199,7 +206,7 @@ public final class Terms {
             }
         }
         boolean numeric = host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
-        return !numeric || Addresses.isV4(host);
+        return !numeric || isV4(host);
     }
 
     /** @param lowestPort 0 if an ephemeral port is allowed, otherwise 1 */
@@ -212,13 +219,13 @@ public final class Terms {
         String host = text.substring(0, colon).toLowerCase(Locale.ROOT);
         boolean bracketed = host.startsWith("[") && host.endsWith("]");
         String bare = bracketed ? host.substring(1, host.length() - 1) : host;
-        boolean good = bracketed ? Addresses.isV6(bare) : isName(bare);
+        boolean good = bracketed ? isV6(bare) : isName(bare);
         return good ? port.map(number -> new HostPort(bare, number)) : Optional.empty();
     }
 
     /** An address or CIDR network, as written. */
     public static Optional<String> network(String text) {
-        return Addresses.isNetwork(text) ? Optional.of(text.toLowerCase(Locale.ROOT)) : Optional.empty();
+        return isNetwork(text) ? Optional.of(text.toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 
     public static Optional<RequestKey> requestKey(String text) {
@@ -246,5 +253,32 @@ public final class Terms {
     public static Optional<String> fileReference(String text) {
         boolean good = text.startsWith("file:") && secretRef(text).isPresent();
         return good ? Optional.of(text) : Optional.empty();
+    }
+
+    static boolean isV4(String text) {
+        return V4.matcher(text).matches();
+    }
+
+    /** Without brackets and without a zone. */
+    static boolean isV6(String text) {
+        if (!V6_CHARACTERS.matcher(text).matches() || text.indexOf(':') < 0) {
+            return false;
+        }
+        try {
+            // The JDK treats text with a colon as a literal and does no lookup.
+            return InetAddress.getByName(text) != null;
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** {@code address} or {@code address/bits}. */
+    static boolean isNetwork(String text) {
+        int slash = text.indexOf('/');
+        String address = slash < 0 ? text : text.substring(0, slash);
+        int most = isV4(address) ? 32 : isV6(address) ? 128 : -1;
+        return most >= 0
+                && (slash < 0
+                        || Terms.integer(text.substring(slash + 1), 0, most).isPresent());
     }
 }

@@ -1,5 +1,7 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.Position;
 import java.util.List;
 import java.util.Map;
 
@@ -57,5 +59,57 @@ public sealed interface Tree {
         private String shortened() {
             return text.length() <= 60 ? text : text.substring(0, 57) + "...";
         }
+    }
+
+    /** The text is not YAML or JSON at all, or too large or deep to be read. */
+    final class SyntaxException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final transient Position at;
+
+        SyntaxException(Position at, String message) {
+            super(message);
+            this.at = at;
+        }
+
+        Position at() {
+            return at;
+        }
+
+        String reason() {
+            return String.valueOf(getMessage());
+        }
+    }
+
+    /**
+     * Receives the items of top-level lists one by one during parsing. A tree of the whole text would need several times
+     * the memory of the model.
+     */
+    interface ListItems {
+        /** Streams nothing; all items stay in the tree. */
+        ListItems NONE = new ListItems() {
+            @Override
+            public boolean takes(String field) {
+                return false;
+            }
+
+            @Override
+            public void take(String field, Tree item, Path path, int offset) {
+                throw new IllegalStateException(field);
+            }
+        };
+
+        /** Signals a YAML anchor, which makes one part of the text depend on another. */
+        default void anchor() {}
+
+        /** Whether the list under {@code field} is streamed. The tree then has an empty list in its place. */
+        boolean takes(String field);
+
+        /**
+         * In the order of the text.
+         *
+         * @param offset where the item begins in the text, in characters
+         */
+        void take(String field, Tree item, Path path, int offset);
     }
 }

@@ -1,23 +1,33 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.Balance;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.EnumWords;
-import io.weir.config.model.Health;
 import io.weir.config.model.HostPort;
+import io.weir.config.model.PathHandling;
+import io.weir.config.model.PathHandling.Aspect;
 import io.weir.config.model.RequestKey;
-import io.weir.config.model.Retry;
-import io.weir.config.model.Sticky;
+import io.weir.config.model.TlsProfile;
 import io.weir.config.model.Upstream;
-import io.weir.config.model.UpstreamLimits;
-import io.weir.config.model.UpstreamProtocol;
-import io.weir.config.model.UpstreamTimeouts;
+import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Health;
+import io.weir.config.model.Upstream.ProxyProtocol;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.config.model.Upstream.Sticky;
+import io.weir.config.model.Upstream.UpstreamLimits;
+import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.config.model.Upstream.UpstreamTimeouts;
+import io.weir.config.model.Upstream.UpstreamTls;
+import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Reading.Names;
 import io.weir.protocol.grpc.GrpcCode;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -230,6 +240,131 @@ final class UpstreamReader {
             if (grpc && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
                 fields.mistake("health", "probes with gRPC, which requires HTTP/2", "protocol: h2 as well");
             }
+        }
+    }
+
+    /** Reads an upstream's {@code tls}. */
+    static final class UpstreamTlsReader {
+        private static final String TLS =
+                "a mapping such as { trust: \"file:ca.pem\" }, or {} for the platform's trust";
+        private static final String HOST = "a host name or an address, e.g. orders.example.com";
+
+        private UpstreamTlsReader() {}
+
+        static Optional<UpstreamTls> read(Fields fields) {
+            return fields.child("tls", TLS).map(UpstreamTlsReader::tls);
+        }
+
+        private static UpstreamTls tls(Fields fields) {
+            UpstreamTls normal = UpstreamTls.DEFAULT;
+            UpstreamTls tls = new UpstreamTls(
+                    fields.value("trust", Terms::secretRef, Terms.SECRET),
+                    fields.value("server-name", UpstreamTlsReader::host, HOST),
+                    fields.value("verify", Terms::truth, Terms.TRUTH).orElse(normal.verify()),
+                    certificate(fields),
+                    fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
+                            .orElse(normal.profile()));
+            fields.end();
+            if (!tls.verify() && fields.has("trust")) {
+                fields.mistake("trust", "has no effect without verification", "no trust, or verify: true");
+            }
+            return tls;
+        }
+
+        /** A name without a wildcard, or an address without brackets. */
+        private static Optional<String> host(String text) {
+            return Terms.isV6(text)
+                    ? Optional.of(text)
+                    : Terms.hostPattern(text).filter(host -> !host.startsWith("*") && !host.startsWith("["));
+        }
+
+        private static Optional<String> certificate(Fields fields) {
+            Optional<String> name = fields.value("certificate", Terms::name, "the name of a certificate");
+            name.ifPresent(
+                    used -> fields.reading().names().use(Names.Kind.CERTIFICATE, used, fields.place("certificate")));
+            return name;
+        }
+
+        static Optional<TlsProfile> profile(String text) {
+            return switch (text) {
+                case "intermediate" -> Optional.of(TlsProfile.INTERMEDIATE);
+                case "modern" -> Optional.of(TlsProfile.MODERN);
+                default -> Optional.empty();
+            };
+        }
+    }
+
+    /** Reads {@code paths} of {@code defaults} and upstreams. */
+    static final class PathHandlingReader {
+        private PathHandlingReader() {}
+
+        /** The two allowed values of a field. */
+        private record Words(String same, String distinct) {
+            static Words of(Aspect aspect) {
+                return switch (aspect) {
+                    case CASE -> new Words("insensitive", "sensitive");
+                    case TRAILING_SLASH, PARAMETERS -> new Words("ignored", "significant");
+                    case ENCODED_SLASH -> new Words("decoded", "kept");
+                };
+            }
+
+            Optional<Boolean> parse(String text) {
+                return text.equals(distinct) || text.equals(same)
+                        ? Optional.of(text.equals(distinct))
+                        : Optional.empty();
+            }
+        }
+
+        static PathHandling read(Fields owner) {
+            return owner.child("paths", "a mapping such as { case: sensitive }")
+                    .map(fields -> {
+                        Map<Aspect, Boolean> distinct = new EnumMap<>(Aspect.class);
+                        for (Aspect aspect : Aspect.values()) {
+                            Words words = Words.of(aspect);
+                            fields.value(EnumWords.of(aspect), words::parse, words.same() + " or " + words.distinct())
+                                    .ifPresent(value -> distinct.put(aspect, value));
+                        }
+                        fields.end();
+                        return new PathHandling(distinct);
+                    })
+                    .orElse(PathHandling.NONE);
+        }
+    }
+
+    /** Reads {@code proxy-protocol} of listeners (accepting) and upstreams (sending). */
+    static final class ProxyProtocolReader {
+        static final String FIELD = "proxy-protocol";
+
+        private static final String ACCEPT = "accept";
+
+        private ProxyProtocolReader() {}
+
+        /** Requires trusted peers, since anyone else could spoof client addresses. */
+        static boolean accepts(Fields listener) {
+            boolean accepts = listener.value(FIELD, text -> Optional.of(text).filter(ACCEPT::equals), ACCEPT)
+                    .isPresent();
+            if (accepts && (!listener.has("trusted") || listener.isEmptyList("trusted"))) {
+                listener.mistake(
+                        FIELD,
+                        "needs trusted: the addresses that may send a PROXY header",
+                        "trusted, e.g. [10.0.0.0/8]");
+            }
+            return accepts;
+        }
+
+        static Optional<ProxyProtocol> sends(Fields upstream, Health health) {
+            Optional<ProxyProtocol> version =
+                    upstream.value(FIELD, text -> Terms.oneOf(ProxyProtocol.values(), EnumWords::of, text), "v1 or v2");
+            boolean asks = health.active()
+                    .filter(active -> !(active.probe() instanceof Health.Probe.Tcp))
+                    .isPresent();
+            if (version.isPresent() && asks) {
+                upstream.mistake(
+                        FIELD,
+                        "cannot be combined with HTTP or gRPC probes, which send no PROXY header",
+                        "active: { tcp: true }");
+            }
+            return version;
         }
     }
 }

@@ -1,13 +1,26 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Api;
+import io.weir.config.model.Consumer;
+import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.PathHandling;
+import io.weir.config.model.PathHandling.Aspect;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Upstream;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Finds valid settings that are probably unintended. */
 public final class Warnings {
@@ -69,5 +82,118 @@ public final class Warnings {
 
     private static boolean lacks(Set<String> rules, List<String> policies) {
         return policies.stream().noneMatch(rules::contains);
+    }
+
+    /** Warns about names and paths that may be confused with others that have different permissions. */
+    static final class AmbiguityWarnings {
+        private static final Pattern PARAMETER = Pattern.compile("\\{[^/}]*}");
+
+        private AmbiguityWarnings() {}
+
+        static List<Warnings.Warning> of(GatewayDocument document) {
+            List<Warnings.Warning> found = new ArrayList<>();
+            addNames(document, found);
+            addPaths(document, found);
+            return found;
+        }
+
+        /** Finds consumers with their own credentials that anyone with a token for their name could impersonate. */
+        private static void addNames(GatewayDocument document, List<Warnings.Warning> found) {
+            List<String> names = document.consumers().stream()
+                    .filter(consumer -> consumer.tokens().isEmpty() && hasCredentials(consumer))
+                    .map(Consumer::name)
+                    .toList();
+            if (names.isEmpty()) {
+                return;
+            }
+            for (Policy policy : document.policies()) {
+                if (policy instanceof Policy.Authenticate authenticate) {
+                    authenticate.requirement().credentials().stream()
+                            .flatMap(credential -> mapping(credential).stream())
+                            .filter(ClaimMapping::byName)
+                            .findFirst()
+                            .ifPresent(
+                                    mapping -> found.add(
+                                            new Warnings.Warning(
+                                                    policy.name(),
+                                                    "policy \"" + policy.name() + "\": a token whose "
+                                                            + mapping.consumer() + " is \""
+                                                            + names.get(0) + "\" is treated as that consumer"
+                                                            + (names.size() > 1
+                                                                    ? " (likewise for " + (names.size() - 1) + " more)"
+                                                                    : "")
+                                                            + "; if users can choose their names, set `consumer: { by-name: false }`")));
+                }
+            }
+        }
+
+        private static boolean hasCredentials(Consumer consumer) {
+            return !consumer.apiKeys().isEmpty()
+                    || consumer.basic().isPresent()
+                    || !consumer.certificates().isEmpty()
+                    || !consumer.signatureKeys().isEmpty();
+        }
+
+        private static Optional<ClaimMapping> mapping(Credential credential) {
+            if (credential instanceof Credential.Jwt jwt) {
+                return Optional.of(jwt.mapping());
+            } else if (credential instanceof Credential.Introspection introspection) {
+                return Optional.of(introspection.mapping());
+            }
+            return credential instanceof Credential.Oidc oidc ? Optional.of(oidc.mapping()) : Optional.empty();
+        }
+
+        /** Finds routes with different policies whose paths some backends treat as equal. */
+        private static void addPaths(GatewayDocument document, List<Warnings.Warning> found) {
+            Map<String, PathHandling> upstreams = new HashMap<>();
+            for (Upstream upstream : document.upstreams()) {
+                upstreams.put(upstream.name(), upstream.paths());
+            }
+            Map<Action, Set<Aspect>> ignored = new HashMap<>();
+            Map<String, Route> first = new HashMap<>();
+            for (Route route : document.routes()) {
+                String path = shape(route.match().path());
+                String same = path;
+                Set<Aspect> aspects =
+                        ignored.computeIfAbsent(route.action(), action -> mayIgnore(action, upstreams, document));
+                if (aspects.contains(Aspect.CASE)) {
+                    same = same.toLowerCase(Locale.ROOT);
+                }
+                if (aspects.contains(Aspect.TRAILING_SLASH) && same.length() > 1) {
+                    same = same.endsWith("/") ? same.substring(0, same.length() - 1) : same;
+                }
+                Route other = first.putIfAbsent(route.match().hosts() + same, route);
+                boolean differs = other != null
+                        && !shape(other.match().path()).equals(path)
+                        && !new HashSet<>(other.policies()).equals(new HashSet<>(route.policies()));
+                if (differs) {
+                    found.add(new Warnings.Warning(
+                            "",
+                            "routes \"" + other.name() + "\" and \"" + route.name()
+                                    + "\" have different policies, but many backends treat their paths as equal; if yours do not, set "
+                                    + "`paths` of the upstream"));
+                }
+            }
+        }
+
+        /** The pattern without the names of its parameters. */
+        static String shape(String path) {
+            return path.indexOf('{') < 0 ? path : PARAMETER.matcher(path).replaceAll("{}");
+        }
+
+        private static Set<Aspect> mayIgnore(
+                Action action, Map<String, PathHandling> upstreams, GatewayDocument document) {
+            Set<Aspect> ignored = EnumSet.noneOf(Aspect.class);
+            for (Action.Target target :
+                    action instanceof Action.Forward forward ? forward.targets() : List.<Action.Target>of()) {
+                PathHandling paths = upstreams.getOrDefault(target.upstream(), PathHandling.NONE);
+                for (Aspect aspect : Aspect.values()) {
+                    if (paths.mayIgnore(aspect, document.defaults().paths())) {
+                        ignored.add(aspect);
+                    }
+                }
+            }
+            return ignored;
+        }
     }
 }

@@ -1,5 +1,9 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Tree.SyntaxException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,6 +2,8 @@ package io.weir.config.adapt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.Message.Operation;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

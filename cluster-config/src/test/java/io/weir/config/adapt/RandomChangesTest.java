@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.Message.Operation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,9 @@ package io.weir.config.adapt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.config.model.Adaptation;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.Message.Operation;
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.DocumentReader;
 import java.util.Arrays;
 import java.util.List;

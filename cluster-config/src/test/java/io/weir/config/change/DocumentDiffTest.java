@@ -2,6 +2,7 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.change.DocumentDiff.Change;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.DocumentReader;
 import org.junit.jupiter.api.Test;

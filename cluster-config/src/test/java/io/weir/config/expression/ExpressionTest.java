@@ -3,6 +3,7 @@ package io.weir.config.expression;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.weir.config.expression.Variables.VariableTypes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.weir.config.formation.Formation.SettingsException;
+import io.weir.config.formation.Formation.Sources;
+import io.weir.config.formation.Layers.SettingKeys;
+import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.Profile;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;

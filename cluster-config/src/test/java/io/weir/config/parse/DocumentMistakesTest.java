@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.GatewayDocument;
-import io.weir.config.size.HeapFullException;
+import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.size.HeapGuard;
+import io.weir.config.size.HeapGuard.HeapFullException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

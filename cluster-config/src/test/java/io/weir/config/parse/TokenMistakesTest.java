@@ -2,6 +2,7 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.parse.ParseResult.Mistake;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

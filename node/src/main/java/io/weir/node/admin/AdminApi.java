@@ -4,6 +4,12 @@ import static io.weir.node.state.AdminRole.ADMIN;
 import static io.weir.node.state.AdminRole.OPERATOR;
 import static io.weir.node.state.AdminRole.VIEWER;
 
+import io.weir.node.admin.AdminServer.AdminAddress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -108,5 +114,28 @@ final class AdminApi {
     /** Never completes exceptionally. */
     CompletionStage<HttpResponse> handle(HttpRequest request) {
         return reception.handle(request);
+    }
+
+    /** {@code /v1/openapi.json}: the OpenAPI 3.1 description. It is not generated; a test compares it with the endpoint table. */
+    private static final class OpenApiResource {
+        private static final String FILE = "openapi.json";
+
+        private final String description;
+
+        OpenApiResource() {
+            try (InputStream file = OpenApiResource.class.getResourceAsStream(FILE)) {
+                if (file == null) {
+                    throw new IllegalStateException(FILE + " is missing from the class path");
+                }
+                description = new String(file.readAllBytes(), StandardCharsets.UTF_8);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        CompletionStage<HttpResponse> get(Call call) {
+            call.allowQuery();
+            return CompletableFuture.completedFuture(Answers.text(200, Answers.JSON, description));
+        }
     }
 }

@@ -8,11 +8,14 @@ import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.LimitQuery;
-import io.weir.node.state.Limiters;
+import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.PurgeDesk;
 import io.weir.node.state.RevocationDesk;
-import io.weir.node.state.SessionQuery;
+import io.weir.node.state.SessionDesk.SessionQuery;
 import io.weir.node.state.TrafficDesk;
+import io.weir.protocol.admin.NodeReport;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -35,4 +38,26 @@ public record AdminPorts(
         Limiters limiters,
         CertificateDesk certificates,
         TrafficDesk traffic,
-        Supplier<String> metrics) {}
+        Supplier<String> metrics) {
+    /**
+     * Information about this node.
+     *
+     * @param profile {@code local}, {@code static} or {@code kubernetes}
+     * @param transport {@code io_uring}, {@code epoll} or {@code nio}
+     * @param tls the TLS provider (BoringSSL or the JDK) and its version
+     * @param startedNanos {@link System#nanoTime} at startup
+     * @param listeners those currently bound
+     * @param listening whether all configured listeners are bound
+     * @param limitsPlaced whether all configured rate limits have owners
+     */
+    public record NodeFacts(
+            String name,
+            String version,
+            String profile,
+            String transport,
+            String tls,
+            long startedNanos,
+            Supplier<List<NodeReport.Listener>> listeners,
+            BooleanSupplier listening,
+            BooleanSupplier limitsPlaced) {}
+}

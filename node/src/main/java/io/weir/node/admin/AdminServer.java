@@ -151,4 +151,21 @@ public final class AdminServer {
     public CompletionStage<Done> stop() {
         return binding.thenCompose(bound -> bound.terminate(FAREWELL)).thenApply(ended -> Done.getInstance());
     }
+
+    /** Where the admin API is served; known once it is bound. Thread-safe. */
+    static final class AdminAddress {
+        private volatile HostPort address;
+
+        AdminAddress(HostPort wanted) {
+            this.address = wanted;
+        }
+
+        HostPort get() {
+            return address;
+        }
+
+        void bound(HostPort real) {
+            address = real;
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.node.admin.Call.Caller;
 import io.weir.node.state.AuditLog;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.model.EnumWords;
 import io.weir.node.state.PurgeDesk;
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import io.weir.protocol.admin.CachesReport;
 import io.weir.protocol.admin.RevocationsReport;
 import io.weir.protocol.admin.StoredReport;
@@ -117,7 +117,7 @@ final class CacheResource {
 
     private static HttpResponse answer(PurgeDesk.Purged purged) {
         if (!purged.spread().stored()) {
-            throw Spreads.notStored();
+            throw Refusal.notStored();
         }
         return Answers.json(
                 purged.spread().everywhere() ? 200 : 202,

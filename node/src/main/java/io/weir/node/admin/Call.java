@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.node.state.AdminRole;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,5 +79,16 @@ record Call(HttpRequest request, Map<String, String> path, Caller caller, Attemp
         } catch (RuntimeException e) {
             throw Refusal.badRequest("query", "The query cannot be decoded.", "NAME=VALUE&…, percent-encoded");
         }
+    }
+
+    /**
+     * The authenticated client.
+     *
+     * @param name of the token, certificate or subject; recorded in the history and the audit log
+     * @param address the client address, without port
+     */
+    record Caller(String name, AdminRole role, String address) {
+        /** The caller of endpoints that need no authentication. */
+        static final Caller ANYBODY = new Caller("", AdminRole.VIEWER, "");
     }
 }

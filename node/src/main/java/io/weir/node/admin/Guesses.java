@@ -2,9 +2,9 @@ package io.weir.node.admin;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiters;
+import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.Limiters;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;

@@ -1,5 +1,7 @@
 package io.weir.node.admin;
 
+import io.weir.node.admin.AdminPorts.NodeFacts;
+import io.weir.node.admin.AdminServer.AdminAddress;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.admin.NodeReport;
 import java.time.Duration;

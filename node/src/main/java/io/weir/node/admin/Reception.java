@@ -1,5 +1,6 @@
 package io.weir.node.admin;
 
+import io.weir.node.admin.Call.Caller;
 import io.weir.node.admin.Resources.Resource;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;

@@ -7,6 +7,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 
 /** Aborts an admin request with a problem response. */
 final class Refusal extends RuntimeException {
+
     private static final long serialVersionUID = 1L;
 
     private final transient ProblemReport report;
@@ -39,5 +40,14 @@ final class Refusal extends RuntimeException {
 
     List<HttpHeader> headers() {
         return headers;
+    }
+
+    static Refusal notStored() {
+        Problem problem = new Problem(
+                503,
+                "not-stored",
+                "The change could not be stored",
+                "This node could not write the change to disk. It is not in effect.");
+        return new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", "2"));
     }
 }

@@ -81,7 +81,7 @@ final class RevocationResource {
 
     private static HttpResponse answer(String id, Spread spread) {
         if (!spread.stored()) {
-            throw Spreads.notStored();
+            throw Refusal.notStored();
         }
         return Answers.json(
                 spread.everywhere() ? 200 : 202,

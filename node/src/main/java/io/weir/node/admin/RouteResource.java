@@ -1,10 +1,10 @@
 package io.weir.node.admin;
 
-import io.weir.config.model.Action;
 import io.weir.config.model.Api;
 import io.weir.config.model.EnumWords;
-import io.weir.config.model.Match;
 import io.weir.config.model.Route;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Route.Match;
 import io.weir.node.state.ConfigDesk;
 import io.weir.protocol.admin.RoutesReport;
 import java.time.LocalDate;

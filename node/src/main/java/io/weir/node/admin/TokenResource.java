@@ -69,7 +69,7 @@ final class TokenResource {
 
     private static HttpResponse issued(AdminTokens.Issued issued) {
         if (!issued.spread().stored()) {
-            throw Spreads.notStored();
+            throw Refusal.notStored();
         }
         return Answers.json(
                 issued.spread().everywhere() ? 201 : 202,
@@ -101,7 +101,7 @@ final class TokenResource {
         call.attempt().changed(List.of("token " + name + " (" + token.role().word() + "): removed"));
         return tokens.revoke(id).thenApply(spread -> {
             if (!spread.stored()) {
-                throw Spreads.notStored();
+                throw Refusal.notStored();
             }
             return Answers.json(
                     spread.everywhere() ? 200 : 202,

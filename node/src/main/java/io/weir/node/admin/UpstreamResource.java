@@ -88,7 +88,7 @@ final class UpstreamResource {
                         "an endpoint of GET /v1/upstreams, host:port");
             }
             if (!spread.get().stored()) {
-                throw Spreads.notStored();
+                throw Refusal.notStored();
             }
             return Answers.json(
                     spread.get().everywhere() ? 200 : 202,

@@ -1,13 +1,13 @@
 package io.weir.node.admin;
 
-import io.weir.config.model.Adaptation;
 import io.weir.config.model.Api;
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.EnumWords;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.TrafficDesk;
 import io.weir.node.state.TrafficDesk.NodeTraffic;
 import io.weir.node.state.TrafficDesk.Traffic;
-import io.weir.node.state.VersionCallers;
+import io.weir.node.state.TrafficDesk.VersionCallers;
 import io.weir.protocol.admin.VersionsReport;
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,26 +1,39 @@
 package io.weir.node.app;
 
+import io.weir.config.model.GatewayDocument;
+import io.weir.config.parse.Check;
+import io.weir.config.parse.ConfigurationSchema;
 import io.weir.node.app.cert.CertCommand;
-import io.weir.node.app.demo.DemoBackendCommand;
+import io.weir.node.app.demo.DemoBackend.DemoBackendCommand;
 import io.weir.node.app.demo.DemoCommand;
+import io.weir.node.control.audit.AuditCheck;
+import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.PolicyModule;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.Security;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Parameters;
 
 /** The command line. Each subcommand is a class of its own. */
 @Command(
         name = "weir",
         description = "A clustered API gateway and load balancer.",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = Main.Version.class,
         subcommands = {
             NodeCommand.class,
             PrepareCommand.class,
-            CheckCommand.class,
-            SchemaCommand.class,
+            Main.CheckCommand.class,
+            Main.SchemaCommand.class,
             CertCommand.class,
             HashCommand.class,
-            AuditCommand.class,
+            Main.AuditCommand.class,
             DemoCommand.class,
             DemoBackendCommand.class
         })
@@ -39,5 +52,82 @@ public final class Main {
     public static void main(String[] args) {
         lookUpNamesAgain();
         System.exit(new CommandLine(new Main()).execute(args));
+    }
+
+    /** {@code weir audit FILE...}. */
+    @Command(
+            name = "audit",
+            description = "Verifies the integrity of a node's audit log. List rotated files first: audit.jsonl.2 "
+                    + "audit.jsonl.1 audit.jsonl",
+            mixinStandardHelpOptions = true)
+    static final class AuditCommand implements Callable<Integer> {
+        private static final int BROKEN = 1;
+
+        @Parameters(paramLabel = "FILE", arity = "1..*", description = "DATA-DIR/audit/audit.jsonl")
+        private List<Path> files = new ArrayList<>();
+
+        @Override
+        public Integer call() {
+            try {
+                return AuditCheck.run(files, System.out) ? 0 : BROKEN;
+            } catch (IOException e) {
+                System.err.println(e.getMessage());
+                return BROKEN;
+            }
+        }
+    }
+
+    /** {@code weir check FILE}. */
+    @Command(
+            name = "check",
+            description = "Validates a configuration file and prints all errors, one per line.",
+            mixinStandardHelpOptions = true)
+    static final class CheckCommand implements Callable<Integer> {
+        @Parameters(paramLabel = "FILE", description = "The configuration file, YAML or JSON.")
+        private Path file = Path.of("weir.yaml");
+
+        private Check.Findings contracts(GatewayDocument document) {
+            Path folder = file.toAbsolutePath().getParent();
+            DocumentFiles files = new DocumentFiles(folder == null ? Path.of("") : folder);
+            List<String> mistakes = new ArrayList<>();
+            List<String> warnings = new ArrayList<>();
+            for (PolicyModule module : PolicyModule.all()) {
+                Check.Findings found = module.checkFiles(document, files);
+                mistakes.addAll(found.mistakes());
+                warnings.addAll(found.warnings());
+            }
+            return new Check.Findings(mistakes, warnings);
+        }
+
+        @Override
+        public Integer call() {
+            return Check.run(file, System.out, this::contracts);
+        }
+    }
+
+    /** {@code weir schema}. */
+    @Command(
+            name = "schema",
+            description = "Prints the JSON Schema of the configuration, for editors.",
+            mixinStandardHelpOptions = true)
+    static final class SchemaCommand implements Callable<Integer> {
+        @Override
+        public Integer call() {
+            System.out.print(ConfigurationSchema.text());
+            return 0;
+        }
+    }
+
+    /** The version of this build, from the jar's manifest; {@code development} when run from class files. */
+    static final class Version implements IVersionProvider {
+        static String text() {
+            String version = Main.Version.class.getPackage().getImplementationVersion();
+            return version == null ? "development" : version;
+        }
+
+        @Override
+        public String[] getVersion() {
+            return new String[] {"weir " + text()};
+        }
     }
 }

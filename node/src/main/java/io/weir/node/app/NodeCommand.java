@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.Formation;
-import io.weir.config.formation.Isolated;
+import io.weir.config.formation.Formation.SettingsException;
+import io.weir.config.formation.Formation.Sources;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.SettingsException;
-import io.weir.config.formation.Sources;
+import io.weir.config.formation.NodeSettings.Isolated;
 import io.weir.config.parse.Check;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentReader;
@@ -12,12 +12,14 @@ import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.telemetry.Logging;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -102,6 +104,53 @@ final class NodeCommand implements Callable<Integer> {
         UnusableDocument(List<String> lines) {
             super(String.join("\n", lines));
             this.lines = List.copyOf(lines);
+        }
+    }
+
+    /** Handles SIGTERM and SIGINT: the first signal shuts down gracefully, the second immediately. */
+    private static final class Signals {
+        private static final int ENDED_BY_FORCE = 130;
+
+        private Signals() {}
+
+        /**
+         * Takes over both signals.
+         *
+         * @param orderly run once, on a thread of its own, on the first signal; it ends the process
+         */
+        static void onTermination(Runnable orderly) {
+            AtomicBoolean ending = new AtomicBoolean();
+            for (String name : new String[] {"TERM", "INT"}) {
+                handle(name, () -> {
+                    if (ending.compareAndSet(false, true)) {
+                        new Thread(orderly, "weir-shutdown").start();
+                    } else {
+                        Runtime.getRuntime().halt(ENDED_BY_FORCE);
+                    }
+                });
+            }
+        }
+
+        /**
+         * The only way to tell a second signal from the first is {@code sun.misc.Signal}, which jdk.unsupported keeps for
+         * such use; by reflection, because the compiler's warning about it cannot be suppressed.
+         */
+        private static void handle(String name, Runnable action) {
+            try {
+                Class<?> signal = Class.forName("sun.misc.Signal");
+                Class<?> handler = Class.forName("sun.misc.SignalHandler");
+                Object proxy = Proxy.newProxyInstance(
+                        handler.getClassLoader(), new Class<?>[] {handler}, (self, method, arguments) -> {
+                            if (method.getDeclaringClass() == handler) {
+                                action.run();
+                            }
+                            return null;
+                        });
+                signal.getMethod("handle", signal, handler)
+                        .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+            } catch (ReflectiveOperationException e) {
+                Runtime.getRuntime().addShutdownHook(new Thread(action, "weir-shutdown-hook"));
+            }
         }
     }
 }

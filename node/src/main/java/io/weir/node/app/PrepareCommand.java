@@ -1,8 +1,8 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.Formation;
-import io.weir.config.formation.SettingsException;
-import io.weir.config.formation.Sources;
+import io.weir.config.formation.Formation.SettingsException;
+import io.weir.config.formation.Formation.Sources;
 import io.weir.config.parse.Configuration;
 import io.weir.node.app.demo.Folders;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.weir.node.app;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.weir.config.formation.Isolated;
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.formation.NodeSettings.Isolated;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.Configuration;
@@ -13,17 +13,17 @@ import io.weir.node.admin.AdminListening;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
 import io.weir.node.admin.Lifecycle;
+import io.weir.node.app.Main.Version;
 import io.weir.node.control.access.AdminTls;
 import io.weir.node.control.certificates.NodeCertificates;
 import io.weir.node.control.membership.DurableData;
 import io.weir.node.control.membership.Membership;
-import io.weir.node.control.membership.SeedNames;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsPorts;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.EndpointPickers;
+import io.weir.node.filter.EndpointPicker.EndpointPickers;
 import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.SnapshotCompiler;
 import io.weir.node.filter.auth.token.IdentityProviders;
@@ -31,7 +31,7 @@ import io.weir.node.filter.auth.token.IssuedRoles;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Sealing;
@@ -176,7 +176,7 @@ final class WeirNode implements Rejoining.Node {
         settings.healthAddress().ifPresent(wanted -> serveHealth(admin, wanted));
         Optional<String> others = lookedFor(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
-        SeedNames.warning(settings.cluster()).ifPresent(LOG::warn);
+        Membership.warning(settings.cluster()).ifPresent(LOG::warn);
         CompletableFuture<?> ended = own.whenEnded().toCompletableFuture();
         boolean joinsFirst = others.isPresent() && durable.mayBeOutdated();
         if (joinsFirst) {

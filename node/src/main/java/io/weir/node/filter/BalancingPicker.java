@@ -1,12 +1,12 @@
 package io.weir.node.filter;
 
 import io.weir.config.balance.Balancer;
-import io.weir.config.model.Sticky;
+import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.LoopLoad;
+import io.weir.node.state.Observations.LoopLoad;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.value.Cookies;

@@ -1,11 +1,11 @@
 package io.weir.node.filter;
 
 import io.weir.node.filter.auth.token.IdentityProviders;
-import io.weir.node.state.BackendTls;
 import io.weir.node.state.Certificates;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
-import io.weir.node.state.Limiters;
+import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Replays;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;

@@ -1,8 +1,9 @@
 package io.weir.node.filter;
 
+import io.weir.node.state.CookieSigner;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.LoopLoad;
+import io.weir.node.state.Observations.LoopLoad;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.FilterContext;
 import org.jspecify.annotations.Nullable;
@@ -27,4 +28,18 @@ public interface EndpointPicker {
      */
     @Nullable
     EndpointPlan pickFor(UpstreamPlan upstream, byte[] client, LoopLoad load, long excludedMask, int random);
+
+    /** Creates one picker per event loop, so that balancing state is not shared. Thread-safe. */
+    final class EndpointPickers {
+        private final CookieSigner signer;
+
+        public EndpointPickers(CookieSigner signer) {
+            this.signer = signer;
+        }
+
+        /** @param seed differs from loop to loop, so that they do not all begin with the first endpoint */
+        public EndpointPicker forLoop(long seed) {
+            return new BalancingPicker(signer, seed);
+        }
+    }
 }

@@ -1,13 +1,18 @@
 package io.weir.node.filter;
 
+import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.Limiters;
+import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.Digits;
 import io.weir.protocol.http.Problem;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a token from the key's bucket and reports the remainder in each response
@@ -115,6 +120,47 @@ final class RateLimitFilter implements Filter {
 
         int length() {
             return length;
+        }
+    }
+
+    /** A limiter with its precomputed headers and per-plan overrides. Immutable. */
+    static final class RateLimitTerms {
+        final Limiter limiter;
+
+        /** The header line that describes the limit, without the line ending. */
+        final byte[] policyLine;
+
+        /** The prefix of the header line that reports the remainder. */
+        final byte[] lineStart;
+
+        private final String[] plans;
+        private final RateLimitTerms[] ofPlans;
+
+        RateLimitTerms(Policy.RateLimit policy, Limiters limiters) {
+            limiter = limiters.of(policy);
+            long window = Math.max(1, (long) Math.ceil(policy.burst() / policy.ratePerSecond()));
+            policyLine = ascii("RateLimit-Policy: \"" + policy.name() + "\";q=" + policy.burst() + ";w=" + window);
+            lineStart = ascii("RateLimit: \"" + policy.name() + "\";r=");
+            plans = policy.plans().keySet().toArray(String[]::new);
+            ofPlans = policy.plans().keySet().stream()
+                    .map(plan -> new RateLimitTerms(policy.ofPlan(plan), limiters))
+                    .toArray(RateLimitTerms[]::new);
+        }
+
+        /** @param consumer null if unauthenticated */
+        RateLimitTerms of(@Nullable ConsumerPlan consumer) {
+            if (consumer != null) {
+                for (int i = 0; i < plans.length; i++) {
+                    if (plans[i].equals(consumer.plan())) {
+                        return ofPlans[i];
+                    }
+                }
+            }
+            return this;
+        }
+
+        private static byte[] ascii(String text) {
+            return text.getBytes(StandardCharsets.US_ASCII);
         }
     }
 }

@@ -1,32 +1,38 @@
 package io.weir.node.filter;
 
-import io.weir.config.model.Action;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.GatewayDocument;
-import io.weir.config.model.Match;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Route.Match;
 import io.weir.config.size.HeapGuard;
+import io.weir.node.decide.protect.Preflight;
 import io.weir.node.decide.route.GuardedRoute;
-import io.weir.node.decide.route.Guards;
+import io.weir.node.decide.route.GuardedRoute.Guards;
 import io.weir.node.decide.route.PathGuards;
-import io.weir.node.decide.route.RouteSpec;
 import io.weir.node.decide.route.RouteTable;
+import io.weir.node.decide.route.RouteTable.RouteSpec;
 import io.weir.node.decide.route.VersionChoice;
 import io.weir.node.filter.adapt.AdaptedVersion;
 import io.weir.node.filter.adapt.VersionNameFilter;
 import io.weir.node.filter.auth.AuthenticationState;
+import io.weir.node.filter.protect.CorsFilter;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.node.state.WeightedTargets;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.RouteRules;
+import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles the routes and API versions of one configuration. Single use. */
 final class RouteCompiler {
@@ -351,5 +358,44 @@ final class RouteCompiler {
         return new WeightedTargets(
                 chosen.toArray(UpstreamPlan[]::new),
                 cumulative.stream().mapToInt(Integer::intValue).toArray());
+    }
+
+    /** The route table with the plans it finds. */
+    private static final class CompiledRouting implements Routing {
+        private final RouteTable table;
+        private final PathGuards guards;
+        private final RoutePlan[] plans;
+        private final RoutePlan ambiguousPath;
+
+        CompiledRouting(RouteTable table, PathGuards guards, List<RoutePlan> plans, RoutePlan ambiguousPath) {
+            this.table = table;
+            this.guards = guards;
+            this.plans = plans.toArray(RoutePlan[]::new);
+            this.ambiguousPath = ambiguousPath;
+        }
+
+        @Override
+        public @Nullable RoutePlan match(RequestHead head, RouteMatch match) {
+            RoutePlan announced = head.method() == Method.OPTIONS ? announced(head, match) : null;
+            return announced == null ? find(head, match) : announced;
+        }
+
+        private @Nullable RoutePlan find(RequestHead head, RouteMatch match) {
+            int written = table.match(head, match);
+            if (written == RouteTable.NONE) {
+                return null;
+            }
+            int route = guards.check(written, head, match);
+            return route == PathGuards.AMBIGUOUS ? ambiguousPath : plans[route];
+        }
+
+        /** The route of the request that a preflight announces, if that route handles preflights. */
+        private @Nullable RoutePlan announced(RequestHead head, RouteMatch match) {
+            Preflight preflight = Preflight.of(head);
+            RoutePlan plan = preflight == null ? null : find(preflight, match);
+            boolean answers =
+                    plan != null && Arrays.stream(plan.filters()).anyMatch(filter -> filter instanceof CorsFilter);
+            return answers ? plan : null;
+        }
     }
 }

@@ -1,6 +1,6 @@
 package io.weir.node.filter;
 
-import io.weir.config.model.Sticky;
+import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.SessionDesk;

@@ -1,7 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.GatewayDocument;
-import io.weir.node.decide.certificate.OrderPhase;
+import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -86,5 +86,13 @@ public interface CertificateDesk {
 
         /** No majority confirmed the change; it may still take effect. */
         record Unavailable(String reason) implements Outcome {}
+    }
+
+    /** Outcomes of this node's ACME orders since startup. Thread-safe. */
+    interface OrderCounters {
+        long issued();
+
+        /** Failed attempts. */
+        long failed();
     }
 }

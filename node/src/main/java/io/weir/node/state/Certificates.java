@@ -1,5 +1,8 @@
 package io.weir.node.state;
 
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,4 +45,25 @@ public interface Certificates {
     /** The {@code acme-tls/1} certificate for {@code host} during a challenge (RFC 8737), else null. */
     @Nullable
     CertificateMaterial tlsChallenge(String host);
+
+    /**
+     * A certificate ready for use. Immutable; {@link #toString} does not show the key.
+     *
+     * @param chain the leaf first, then its issuers
+     * @param ocsp a DER OCSP response to staple; empty for none. Not to be modified
+     */
+    record CertificateMaterial(String name, List<X509Certificate> chain, PrivateKey key, byte[] ocsp) {
+        public CertificateMaterial {
+            chain = List.copyOf(chain);
+        }
+
+        public X509Certificate leaf() {
+            return chain.get(0);
+        }
+
+        @Override
+        public String toString() {
+            return "certificate " + name + " (" + leaf().getSubjectX500Principal() + ")";
+        }
+    }
 }

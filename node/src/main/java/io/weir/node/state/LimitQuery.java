@@ -13,4 +13,34 @@ public interface LimitQuery {
      * @param keyText the key as shown in the response
      */
     CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText);
+
+    /** This node's rate limit counters since startup. Thread-safe and cheap to read. */
+    interface LimitCounters {
+        /** Lease requests sent to owners. */
+        long asks();
+
+        /** Leases received. */
+        long grants();
+
+        /** Tokens of those leases. */
+        long tokensGranted();
+
+        /** Replies reporting that no tokens are available for a while. */
+        long refusals();
+
+        /** Replies that were late, duplicated or from an outdated owner. */
+        long grantsIgnored();
+
+        /** Requests that this node denied. */
+        long denials();
+
+        /** Requests admitted from standing shares. */
+        long admittedByShare();
+
+        /** Gauge: partitions whose owner is missing, so that shares are active. */
+        long sharesAwake();
+
+        /** Gauge: partitions that this node owns. */
+        long partitionsOwned();
+    }
 }

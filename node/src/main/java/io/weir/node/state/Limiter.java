@@ -1,5 +1,6 @@
 package io.weir.node.state;
 
+import io.weir.config.model.Policy;
 import java.util.concurrent.Executor;
 
 /** The data plane's view of one rate-limit policy, for all keys. Thread-safe. */
@@ -25,5 +26,34 @@ public interface Limiter {
     /** Receives the decision on a waiting request. */
     interface Waiter {
         void decided(Admission admission, LimitAnswer answer);
+    }
+
+    /** The rate limit values reported in a response. Mutable scratch space, one per loop or waiter. */
+    final class LimitAnswer {
+        private long remaining;
+        private long resetNanos;
+
+        /**
+         * @param newRemaining this node's estimate of the tokens left
+         * @param newResetNanos see {@link #resetNanos}
+         */
+        public void set(long newRemaining, long newResetNanos) {
+            remaining = newRemaining;
+            resetNanos = newResetNanos;
+        }
+
+        public long remaining() {
+            return remaining;
+        }
+
+        /** Nanoseconds until the next token (if denied) or until the bucket is full (if admitted). */
+        public long resetNanos() {
+            return resetNanos;
+        }
+    }
+
+    /** Provides limiters during snapshot compilation. A limit's state survives revisions that do not change it. */
+    interface Limiters {
+        Limiter of(Policy.RateLimit policy);
     }
 }

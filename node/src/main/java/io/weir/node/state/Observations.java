@@ -18,4 +18,10 @@ public interface Observations {
      */
     record EndpointObservation(
             EndpointStatus endpoint, int inFlight, long successes, long failures, int consecutiveFailures) {}
+
+    /** One loop's in-flight counts. Confined to that loop. */
+    interface LoopLoad {
+        /** This loop's in-flight exchanges at the endpoint. */
+        int inFlight(EndpointStatus endpoint);
+    }
 }

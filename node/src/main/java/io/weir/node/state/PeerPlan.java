@@ -1,12 +1,14 @@
 package io.weir.node.state;
 
-import io.weir.config.model.Balance;
-import io.weir.config.model.Health;
-import io.weir.config.model.Retry;
 import io.weir.config.model.Upstream;
-import io.weir.config.model.UpstreamLimits;
-import io.weir.config.model.UpstreamProtocol;
-import io.weir.config.model.UpstreamTimeouts;
+import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Health;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.config.model.Upstream.UpstreamLimits;
+import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.config.model.Upstream.UpstreamTimeouts;
+import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.policy.api.PeerBook;
 import java.net.InetSocketAddress;
 import java.time.Duration;

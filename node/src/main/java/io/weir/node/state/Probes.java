@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.config.model.Health;
+import io.weir.config.model.Upstream.Health;
 import java.util.function.Consumer;
 
 /** Health probes, which the data plane runs for the control plane on dedicated connections. */

@@ -1,7 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

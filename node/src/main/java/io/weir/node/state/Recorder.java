@@ -51,4 +51,62 @@ public interface Recorder {
         /** @param loop index of the event loop, from 0 */
         Recorder forLoop(int loop);
     }
+
+    /** Counts the bytes of an open TCP connection. Confined to its loop; does not allocate. */
+    interface TcpMeter {
+        /** Counts nothing. */
+        TcpMeter NONE = new TcpMeter() {
+            @Override
+            public void in(int bytes) {}
+
+            @Override
+            public void out(int bytes) {}
+
+            @Override
+            public void closed() {}
+        };
+
+        /** From the client. */
+        void in(int bytes);
+
+        /** To the client. */
+        void out(int bytes);
+
+        /** Called once on close. */
+        void closed();
+    }
+
+    /** Why a connection was rejected. The names match the listener's settings and {@code limits}. */
+    enum ConnectionRefusal {
+        /** The listener's connection limit was reached. */
+        CONNECTIONS,
+        /** The per-address connection limit was reached. */
+        CONNECTIONS_PER_ADDRESS,
+        /** The per-address connection rate was exceeded. */
+        NEW_CONNECTIONS_PER_ADDRESS,
+        /** A PROXY header was required, but the peer is untrusted or sent no valid one. */
+        PROXY_PROTOCOL
+    }
+
+    /** How a client's TLS handshake ended. */
+    enum TlsHandshake {
+        /** Complete, with a certificate and a signature. */
+        FULL,
+        /** Resumed from a session ticket. */
+        RESUMED,
+        /** Negotiation failed, or a message was malformed. */
+        FAILED,
+        /** The client's certificate is missing or not accepted. */
+        CLIENT_CERTIFICATE,
+        /** Strict SNI rejected a missing or unknown server name. */
+        UNKNOWN_NAME,
+        /** The client offers none of the listener's protocols (ALPN). */
+        NO_PROTOCOL,
+        /** The client did not send TLS. */
+        NOT_TLS,
+        /** The handshake timed out. */
+        TIMEOUT,
+        /** The client disconnected first, possibly without sending anything, as in a port check. */
+        GONE
+    }
 }

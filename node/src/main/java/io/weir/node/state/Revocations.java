@@ -1,6 +1,8 @@
 package io.weir.node.state;
 
-import io.weir.policy.api.Tenure;
+import io.weir.policy.api.Identity.Tenure;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Cluster-wide revocations. Thread-safe, never blocks; lookups do not allocate. Nothing becomes revoked while {@link
@@ -62,5 +64,16 @@ public interface Revocations {
                 return Revocations.this.version();
             }
         };
+    }
+
+    /** Ends browser sessions on all nodes, by their {@link Revocations.Kind#SESSION} names. Thread-safe. */
+    interface SessionEnds {
+        /**
+         * Completes with whether the revocation will reach every node.
+         *
+         * @param forget when all sessions of that name will have expired
+         * @param by the author
+         */
+        CompletionStage<Boolean> end(String name, Instant forget, String by);
     }
 }

@@ -1,9 +1,9 @@
 package io.weir.node.state;
 
-import io.weir.config.model.Action;
 import io.weir.config.model.FieldEdits;
-import io.weir.config.model.Rewrite;
-import io.weir.config.model.UpstreamTimeouts;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Route.Rewrite;
+import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import java.util.List;
@@ -47,5 +47,23 @@ public record RoutePlan(
             max = Math.max(max, timeouts.connect().plus(timeouts.response()).toNanos());
         }
         return max;
+    }
+
+    /** Upstreams of a route with cumulative weights. Immutable. */
+    public record WeightedTargets(UpstreamPlan[] upstreams, int[] cumulative) {
+        public static final WeightedTargets NONE = new WeightedTargets(new UpstreamPlan[0], new int[0]);
+
+        /** @param random uniformly drawn from all ints */
+        public UpstreamPlan pick(int random) {
+            if (upstreams.length == 1) {
+                return upstreams[0];
+            }
+            int ticket = (int) ((Integer.toUnsignedLong(random) * cumulative[cumulative.length - 1]) >>> 32);
+            int i = 0;
+            while (cumulative[i] <= ticket) {
+                i++;
+            }
+            return upstreams[i];
+        }
     }
 }

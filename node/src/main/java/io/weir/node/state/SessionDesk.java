@@ -1,5 +1,7 @@
 package io.weir.node.state;
 
+import io.weir.protocol.admin.SessionsView;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -16,4 +18,10 @@ public interface SessionDesk {
      */
     void assign(
             String upstream, String key, String proposed, @Nullable String lost, Executor loop, Consumer<String> then);
+
+    /** Learned session inspection for the admin API. Thread-safe. */
+    interface SessionQuery {
+        /** @param most limits the listed assignments, but not the total count */
+        CompletionStage<SessionsView> sessions(String upstream, int most);
+    }
 }

@@ -2,8 +2,10 @@ package io.weir.node.state;
 
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.model.Listener;
+import io.weir.node.decide.tls.NameTable;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A compiled configuration revision. Immutable and shared by all loops.
@@ -27,5 +29,28 @@ public record Snapshot(
         listeners = List.copyOf(listeners);
         upstreams = Map.copyOf(upstreams);
         tcp = Map.copyOf(tcp);
+    }
+
+    /**
+     * A TCP listener's compiled routing. Immutable.
+     *
+     * @param byName upstreams by SNI name
+     * @param otherwise the default; null to reject
+     */
+    public record TcpPlan(NameTable<UpstreamPlan> byName, @Nullable UpstreamPlan otherwise) {
+        /** Whether routing inspects the ClientHello. */
+        public boolean readsNames() {
+            return !byName.isEmpty();
+        }
+
+        /**
+         * The upstream, or null to reject.
+         *
+         * @param name the lower-case SNI name; empty if none
+         */
+        public @Nullable UpstreamPlan choose(String name) {
+            UpstreamPlan named = name.isEmpty() ? null : byName.find(name);
+            return named == null ? otherwise : named;
+        }
     }
 }

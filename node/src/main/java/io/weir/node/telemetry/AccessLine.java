@@ -3,6 +3,8 @@ package io.weir.node.telemetry;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.telemetry.JsonLine.AddressText;
+import io.weir.node.telemetry.JsonLine.TimeText;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;

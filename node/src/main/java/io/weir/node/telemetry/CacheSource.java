@@ -1,5 +1,7 @@
 package io.weir.node.telemetry;
 
+import io.weir.node.telemetry.Instruments.GaugeSet;
+import io.weir.node.telemetry.Instruments.Source;
 import io.weir.policy.api.Caches;
 import java.util.HashMap;
 import java.util.List;

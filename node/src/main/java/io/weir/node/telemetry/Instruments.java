@@ -2,7 +2,10 @@ package io.weir.node.telemetry;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.weir.node.telemetry.Measure.Latency;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import kamon.metric.Counter;
 import kamon.metric.DynamicRange;
 import kamon.metric.Gauge;
@@ -70,5 +73,35 @@ final class Instruments {
                 .appendGauges(now.gauges())
                 .appendHistograms(all.histograms())
                 .build();
+    }
+
+    /** The series of one gauge: those that are not set any more disappear. Only one thread at a time. */
+    static final class GaugeSet {
+        private final Metric metric;
+        private Set<TagSet> shown = new HashSet<>();
+        private Set<TagSet> seen = new HashSet<>();
+
+        GaugeSet(Metric metric) {
+            this.metric = metric;
+        }
+
+        void set(Instruments instruments, TagSet tags, double value) {
+            instruments.gauge(metric, tags).update(value);
+            seen.add(tags);
+        }
+
+        /** Removes the series not set since the previous call. */
+        void done(Instruments instruments) {
+            shown.removeAll(seen);
+            shown.forEach(tags -> instruments.gauge(metric, tags).remove());
+            shown = seen;
+            seen = new HashSet<>();
+        }
+    }
+
+    /** Metrics that are sampled at scrape time. */
+    interface Source {
+        /** Brings the instruments up to date. Called by one thread at a time. */
+        void update(Instruments instruments);
     }
 }

@@ -2,6 +2,8 @@ package io.weir.node.telemetry;
 
 import io.weir.protocol.http.Digits;
 import java.nio.charset.StandardCharsets;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 
 /** Writes one ASCII JSON object into a reused array, without allocating. Values are truncated so that it always fits. */
 final class JsonLine {
@@ -131,5 +133,120 @@ final class JsonLine {
             plain[c] = c != '"' && c != '\\';
         }
         return plain;
+    }
+
+    /** Formats IPv4 in dotted decimal and IPv6 per RFC 5952, without allocating. */
+    static final class AddressText {
+        private static final int GROUPS = 8;
+
+        private AddressText() {}
+
+        /** @param address 4 or 16 bytes */
+        static void write(byte[] address, JsonLine line) {
+            line.put('"');
+            if (address.length == 4) {
+                writeV4(address, line);
+            } else {
+                writeV6(address, line);
+            }
+            line.put('"');
+        }
+
+        private static void writeV4(byte[] address, JsonLine line) {
+            for (int i = 0; i < address.length; i++) {
+                if (i > 0) {
+                    line.put('.');
+                }
+                line.number(address[i] & 0xff);
+            }
+        }
+
+        private static void writeV6(byte[] address, JsonLine line) {
+            int gap = longestGap(address);
+            int gapLength = gap < 0 ? 0 : zerosFrom(address, gap);
+            for (int i = 0; i < GROUPS; i++) {
+                if (i == gap) {
+                    line.put(':');
+                    line.put(':');
+                    i += gapLength - 1;
+                    continue;
+                }
+                if (i > 0 && i != gap + gapLength) {
+                    line.put(':');
+                }
+                writeGroup(group(address, i), line);
+            }
+        }
+
+        /** Where the first of the longest runs of at least two zero groups begins, or -1. */
+        private static int longestGap(byte[] address) {
+            int longest = 1;
+            int at = -1;
+            for (int i = 0; i < GROUPS; i++) {
+                int zeros = zerosFrom(address, i);
+                if (zeros > longest) {
+                    longest = zeros;
+                    at = i;
+                }
+            }
+            return at;
+        }
+
+        private static int zerosFrom(byte[] address, int first) {
+            int i = first;
+            while (i < GROUPS && group(address, i) == 0) {
+                i++;
+            }
+            return i - first;
+        }
+
+        private static int group(byte[] address, int index) {
+            return (address[2 * index] & 0xff) << 8 | address[2 * index + 1] & 0xff;
+        }
+
+        private static void writeGroup(int group, JsonLine line) {
+            for (int shift = group > 0xfff ? 12 : group > 0xff ? 8 : group > 0xf ? 4 : 0; shift >= 0; shift -= 4) {
+                line.hex(group >> shift);
+            }
+        }
+    }
+
+    /** Formats timestamps as {@code "2026-11-01T12:34:56.789Z"}, caching the text per second. Not thread-safe. */
+    static final class TimeText {
+        private static final int MILLIS_AT = 21;
+
+        private final byte[] text = "\"1970-01-01T00:00:00.000Z\"".getBytes(StandardCharsets.US_ASCII);
+        private long second;
+
+        void write(long epochMillis, JsonLine line) {
+            long now = Math.floorDiv(epochMillis, 1000L);
+            if (now != second) {
+                secondIs(now);
+            }
+            int millis = (int) (epochMillis - now * 1000);
+            text[MILLIS_AT] = (byte) ('0' + millis / 100);
+            text[MILLIS_AT + 1] = (byte) ('0' + millis / 10 % 10);
+            text[MILLIS_AT + 2] = (byte) ('0' + millis % 10);
+            line.raw(text);
+        }
+
+        private void secondIs(long epochSecond) {
+            LocalDateTime time = LocalDateTime.ofEpochSecond(epochSecond, 0, ZoneOffset.UTC);
+            digits(1, 4, time.getYear());
+            digits(6, 2, time.getMonthValue());
+            digits(9, 2, time.getDayOfMonth());
+            digits(12, 2, time.getHour());
+            digits(15, 2, time.getMinute());
+            digits(18, 2, time.getSecond());
+            second = epochSecond;
+        }
+
+        private void digits(int at, int count, int value) {
+            int rest = value;
+            for (int i = at + count - 1; i >= at; i--) {
+                text[i] = (byte) ('0' + rest % 10);
+                rest /= 10;
+            }
+        }
     }
 }

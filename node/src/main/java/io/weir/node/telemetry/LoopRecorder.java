@@ -1,14 +1,14 @@
 package io.weir.node.telemetry;
 
-import io.weir.node.state.ConnectionRefusal;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.Recorder;
+import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.Recorder.TcpMeter;
+import io.weir.node.state.Recorder.TlsHandshake;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.TcpEnd;
-import io.weir.node.state.TcpMeter;
 import io.weir.node.state.TcpRecord;
-import io.weir.node.state.TlsHandshake;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.telemetry.Tally.Series;
 import io.weir.policy.api.ConsumerPlan;
@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -325,5 +326,41 @@ final class LoopRecorder implements Recorder {
         Meter made = new Meter(handed(new Tally(Series.TCP, listener, upstream)));
         tcp.computeIfAbsent(listener, any -> new HashMap<>()).put(upstream, made);
         return made;
+    }
+
+    /** One loop's counters by name. Names beyond the cardinality limit share {@link Names#OTHER}. */
+    private static final class NamedTallies {
+        private final Map<String, Tally> byName = new HashMap<>();
+        private final String kind;
+        private final Function<String, Tally> make;
+        private final Names names;
+        private final Queue<Tally> all;
+
+        /**
+         * @param kind a namespace prefix, e.g. {@code "route "}
+         * @param names the cardinality limit
+         * @param all passes new counters to the collector
+         */
+        NamedTallies(String kind, Function<String, Tally> make, Names names, Queue<Tally> all) {
+            this.kind = kind;
+            this.make = make;
+            this.names = names;
+            this.all = all;
+        }
+
+        Tally of(String name) {
+            Tally known = byName.get(name);
+            return known != null ? known : learn(name);
+        }
+
+        private Tally learn(String name) {
+            if (!name.equals(Names.OTHER) && !names.admits(kind + name)) {
+                return of(Names.OTHER);
+            }
+            Tally tally = make.apply(name);
+            all.add(tally);
+            byName.put(name, tally);
+            return tally;
+        }
     }
 }

@@ -10,9 +10,9 @@ import static io.weir.node.telemetry.Measure.sum;
 import static io.weir.node.telemetry.Measure.upstreamDurations;
 import static io.weir.node.telemetry.Measure.upstreamStatuses;
 
-import io.weir.node.state.ConnectionRefusal;
-import io.weir.node.state.TcpEnd;
-import io.weir.node.state.TlsHandshake;
+import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.telemetry.Tally.Series;
 import kamon.metric.MeasurementUnit;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,8 @@ package io.weir.node.telemetry;
 
 import io.netty.util.collection.LongObjectHashMap;
 import io.weir.node.state.ExchangeRecord;
+import io.weir.node.telemetry.Tally.Counts;
+import io.weir.node.telemetry.VersionBook.ClientNetwork;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.RequestHead;
 import java.util.HashMap;
@@ -82,5 +84,18 @@ final class VersionTallies {
         book.read(tally, caller);
         all.add(metrics);
         return tally;
+    }
+
+    /** One caller's requests to one version on one loop, counted separately for metrics and the {@link VersionBook}. */
+    record CallerTally(Tally metrics, Counts book) {
+        void add() {
+            metrics.add(Metric.VERSION_REQUESTS, 1);
+            book.add(0, 1);
+        }
+
+        /** The count since the last call. Only for the {@link VersionBook}. */
+        long take() {
+            return book.take(0);
+        }
     }
 }

@@ -2,19 +2,19 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Action;
-import io.weir.config.model.Balance;
 import io.weir.config.model.Credential;
 import io.weir.config.model.GatewayDocument;
-import io.weir.config.model.Health;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Policy.Requirement;
 import io.weir.config.model.RequestKey;
-import io.weir.config.model.Requirement;
-import io.weir.config.model.Retry;
-import io.weir.config.model.Rewrite;
-import io.weir.config.model.Sticky;
+import io.weir.config.model.Route.Action;
+import io.weir.config.model.Route.Rewrite;
 import io.weir.config.model.Upstream;
+import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Health;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.config.model.Upstream.Sticky;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

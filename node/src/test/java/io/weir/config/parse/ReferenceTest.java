@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.Formation;
-import io.weir.config.formation.Sources;
+import io.weir.config.formation.Formation.Sources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

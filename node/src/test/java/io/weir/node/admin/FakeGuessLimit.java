@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.LimitAnswer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -4,6 +4,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentReader;
 import io.weir.config.parse.ParseResult;
+import io.weir.node.admin.AdminPorts.NodeFacts;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;

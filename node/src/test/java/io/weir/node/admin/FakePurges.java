@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.node.state.PurgeDesk;
 import io.weir.node.state.Spread;
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

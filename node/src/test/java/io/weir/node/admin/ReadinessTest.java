@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.Profile;
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Profile;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
 import io.weir.node.control.membership.Membership;
 import io.weir.policy.api.testkit.Await;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.node.state.TrafficDesk;
-import io.weir.node.state.VersionCallers.Caller;
-import io.weir.node.state.VersionCallers.Kind;
+import io.weir.node.state.TrafficDesk.VersionCallers.Caller;
+import io.weir.node.state.TrafficDesk.VersionCallers.Kind;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.List;

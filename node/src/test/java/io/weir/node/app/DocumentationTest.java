@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.Check;
 import io.weir.policy.api.DocumentFiles;
-import io.weir.policy.validate.ContractFiles;
+import io.weir.policy.validate.ValidationFilters.ContractFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

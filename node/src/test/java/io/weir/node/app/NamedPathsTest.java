@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.Formation;
+import io.weir.config.formation.Formation.SettingsException;
+import io.weir.config.formation.Formation.Sources;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.SettingsException;
-import io.weir.config.formation.Sources;
 import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.Formation;
-import io.weir.config.formation.Sources;
+import io.weir.config.formation.Formation.Sources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

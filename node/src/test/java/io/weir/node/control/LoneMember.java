@@ -2,7 +2,7 @@ package io.weir.node.control;
 
 import io.weir.config.formation.ControlPlane;
 import io.weir.config.formation.Formation;
-import io.weir.config.formation.Sources;
+import io.weir.config.formation.Formation.Sources;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

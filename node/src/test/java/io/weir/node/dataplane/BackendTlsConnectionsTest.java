@@ -3,11 +3,11 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.config.model.Health;
+import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.state.Probes;
+import io.weir.node.state.Recorder.TlsHandshake;
 import io.weir.node.state.TicketKeys;
-import io.weir.node.state.TlsHandshake;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.NoLeaks;

@@ -2,7 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Health;
+import io.weir.config.model.Upstream.Health;
 import io.weir.node.state.Probes;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FrameBackend;

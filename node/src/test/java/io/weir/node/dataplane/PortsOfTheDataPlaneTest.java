@@ -2,8 +2,8 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.formation.Transport;
-import io.weir.config.model.Health;
+import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.model.Upstream.Health;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Observations.EndpointObservation;
 import io.weir.node.state.Probes;

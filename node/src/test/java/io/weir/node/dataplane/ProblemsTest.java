@@ -3,7 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.NoLeaks;

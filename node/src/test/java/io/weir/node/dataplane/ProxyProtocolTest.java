@@ -2,10 +2,10 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.decide.proxy.ProxyHeader;
-import io.weir.node.decide.proxy.ProxyHeaderWriter;
-import io.weir.node.state.ConnectionRefusal;
+import io.weir.node.decide.proxy.ProxyHeader.ProxyHeaderWriter;
+import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.FakePorts;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiters;
+import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;

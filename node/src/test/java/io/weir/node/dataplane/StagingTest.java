@@ -3,7 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;

@@ -2,8 +2,8 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.formation.Transport;
-import io.weir.node.state.TcpEnd;
+import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.testkit.EndedTcp;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;

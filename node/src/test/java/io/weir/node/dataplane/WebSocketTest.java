@@ -2,7 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EndedExchange;
 import io.weir.node.testkit.EveryTransport;

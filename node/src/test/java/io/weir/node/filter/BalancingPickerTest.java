@@ -2,9 +2,9 @@ package io.weir.node.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Balance;
 import io.weir.config.model.RequestKey;
-import io.weir.config.model.Sticky;
+import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;

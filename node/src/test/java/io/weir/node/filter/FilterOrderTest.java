@@ -7,7 +7,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.DocumentReader;
 import io.weir.config.parse.PolicyKind;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;

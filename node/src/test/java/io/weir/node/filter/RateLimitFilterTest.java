@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
-import io.weir.node.state.LimitAnswer;
+import io.weir.node.filter.RateLimitFilter.RateLimitTerms;
 import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.LimitAnswer;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.QuietExchange;
 import io.weir.node.testkit.TestExchange;

@@ -2,14 +2,14 @@ package io.weir.node.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Action;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Route.Action;
 import io.weir.config.parse.DocumentReader;
-import io.weir.node.state.EndpointStatuses;
-import io.weir.node.state.LimitAnswer;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.LimitAnswer;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;

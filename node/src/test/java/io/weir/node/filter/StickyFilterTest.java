@@ -3,7 +3,7 @@ package io.weir.node.filter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.RequestKey;
-import io.weir.config.model.Sticky;
+import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.state.SessionDesk;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestExchange;

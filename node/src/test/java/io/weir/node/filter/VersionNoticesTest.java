@@ -2,9 +2,9 @@ package io.weir.node.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Action;
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Route.Action;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.state.Recorder;
+import io.weir.node.telemetry.LineWriter.LineSink;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;

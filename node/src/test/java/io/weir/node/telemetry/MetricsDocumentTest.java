@@ -2,15 +2,15 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.ConnectionRefusal;
-import io.weir.node.state.EndpointStatuses;
-import io.weir.node.state.LimitCounters;
-import io.weir.node.state.OrderCounters;
+import io.weir.node.state.CertificateDesk.OrderCounters;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.Recorder;
-import io.weir.node.state.TcpEnd;
-import io.weir.node.state.TcpMeter;
-import io.weir.node.state.TlsHandshake;
+import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.Recorder.TcpMeter;
+import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;

@@ -1,12 +1,12 @@
 package io.weir.node.telemetry;
 
-import io.weir.config.model.Action;
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Route.Action;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.WeightedTargets;
+import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;

@@ -1,9 +1,9 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.EndpointStatuses;
-import io.weir.node.state.TcpEnd;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.TcpRecord;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestUpstream;
 

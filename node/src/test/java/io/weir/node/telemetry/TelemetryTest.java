@@ -2,13 +2,13 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.ConnectionRefusal;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Recorder;
+import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.Recorder.TcpMeter;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.TcpEnd;
-import io.weir.node.state.TcpMeter;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
-import io.weir.node.state.TcpEnd;
 import io.weir.node.state.TcpRecord;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.weir.node.testkit;
 
 import io.weir.node.control.secret.Vault;
-import io.weir.node.control.shared.NotReplicated;
-import io.weir.node.control.shared.Reach;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.weir.node.testkit;
 
 import io.weir.node.control.certificates.Challenges;
-import io.weir.node.control.shared.Reach;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.Orders;
-import io.weir.node.control.shared.Reach;
+import io.weir.node.control.certificates.CertificateRegister.Orders;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.state.CertificateDesk;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

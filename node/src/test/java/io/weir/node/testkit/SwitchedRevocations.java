@@ -2,7 +2,7 @@ package io.weir.node.testkit;
 
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.SessionEnds;
+import io.weir.node.state.Revocations.SessionEnds;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package io.weir.node.testkit;
 
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsPorts;
-import io.weir.node.state.CertificateMaterial;
 import io.weir.node.state.Certificates;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.TicketKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,17 +1,17 @@
 package io.weir.node.testkit;
 
-import io.weir.config.model.Balance;
 import io.weir.config.model.Endpoint;
-import io.weir.config.model.Health;
 import io.weir.config.model.HostPort;
-import io.weir.config.model.Retry;
-import io.weir.config.model.Sticky;
 import io.weir.config.model.Upstream;
-import io.weir.config.model.UpstreamLimits;
-import io.weir.config.model.UpstreamProtocol;
-import io.weir.config.model.UpstreamTimeouts;
+import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Health;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.config.model.Upstream.Sticky;
+import io.weir.config.model.Upstream.UpstreamLimits;
+import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.UpstreamPlan;
 import java.net.InetSocketAddress;
 import java.time.Duration;

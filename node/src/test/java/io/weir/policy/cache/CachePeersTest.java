@@ -9,7 +9,7 @@ import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
 import io.weir.node.testkit.Logged;
+import io.weir.policy.validate.Faults.SchemaException;
 import io.weir.protocol.http.Problem.Fault;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

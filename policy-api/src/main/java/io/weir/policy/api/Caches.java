@@ -128,4 +128,18 @@ public interface Caches {
      * @param invalidated by an unsafe method or an upstream response
      */
     record Removed(long size, long expired, long replaced, long invalidated, long purged) {}
+
+    /**
+     * Selects entries to remove from all caches.
+     *
+     * @param value a URL, URL prefix or tag; empty for everything
+     */
+    record Purge(Kind kind, String value) {
+        public enum Kind {
+            URL,
+            PREFIX,
+            TAG,
+            ALL
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package io.weir.policy.api;
 
-import io.weir.config.model.Rewrite;
+import io.weir.config.model.Route.Rewrite;
+import io.weir.policy.api.PeerBook.PeerAnswer;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.weir.policy.api;
 
+import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,4 +55,30 @@ public interface PeerBook {
 
     /** The token that peers must present; if empty, all are rejected. */
     String token();
+
+    /** Receives a peer cache's reply, on the requesting loop. */
+    interface PeerAnswer {
+        /** @param head valid during the call only */
+        void onHead(ParsedResponse head);
+
+        /** The peer reported progress; the timeout restarts. */
+        default void onSign() {}
+
+        /** Receives body data; the callee owns the array. */
+        void onData(byte[] data);
+
+        /** Called after each second without body data. Returns whether to keep waiting. */
+        boolean onSilence();
+
+        /** The reply is complete. No further calls follow. */
+        void onEnd();
+
+        /** The peer was unreachable, timed out or sent an incomplete reply. No further calls follow. */
+        void onFailure();
+
+        /** The request was not sent, because no connection became available in time. No further calls follow. */
+        default void onNotAsked() {
+            onFailure();
+        }
+    }
 }

@@ -1,7 +1,7 @@
 package io.weir.policy.api;
 
-import io.weir.config.model.Adaptation;
 import io.weir.config.model.Api;
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;

@@ -1,5 +1,6 @@
 package io.weir.node.app.cert;
 
+import io.weir.node.app.cert.LocalAuthority.Credential;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

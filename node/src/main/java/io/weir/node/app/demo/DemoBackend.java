@@ -11,11 +11,15 @@ import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * A backend that includes its name in responses. The last path segment selects the behaviour: {@code healthz}; {@code
@@ -121,5 +125,29 @@ public final class DemoBackend implements AutoCloseable {
     private static void pause(@Nullable String query) throws InterruptedException {
         Matcher millis = MILLIS.matcher(query == null ? "" : query);
         Thread.sleep(millis.find() ? Math.min(SLOWEST_MILLIS, Integer.parseInt(millis.group(1))) : 1000);
+    }
+
+    /** {@code weir demo-backend}: runs one backend until terminated. */
+    @Command(
+            name = "demo-backend",
+            description = "Runs a small backend that includes its name in its responses.",
+            mixinStandardHelpOptions = true)
+    public static final class DemoBackendCommand implements Callable<Integer> {
+        @Option(names = "--name", paramLabel = "NAME", description = "The backend's name. Default: ${DEFAULT-VALUE}")
+        private String name = "b1";
+
+        @Option(names = "--address", paramLabel = "ADDRESS", description = "Default: ${DEFAULT-VALUE}")
+        private String address = "127.0.0.1";
+
+        @Option(names = "--port", paramLabel = "PORT", description = "Default: ${DEFAULT-VALUE}")
+        private int port = 9101;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            DemoBackend backend = DemoBackend.start(name, new InetSocketAddress(address, port));
+            System.out.println("backend " + name + " on " + address + ":" + backend.port());
+            new CountDownLatch(1).await();
+            return 0;
+        }
     }
 }

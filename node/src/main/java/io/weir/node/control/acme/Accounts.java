@@ -4,7 +4,7 @@ import io.weir.config.model.Certificate.ExternalAccount;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.decide.certificate.OrderTerms;
+import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
 import io.weir.node.state.Secrets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -49,7 +49,7 @@ final class Accounts {
 
     /** Logs in with the stored account, creating one if needed. */
     Login login(Session session, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
-        Optional<byte[]> kept = Waiting.on(vault.fetch(id(terms)));
+        Optional<byte[]> kept = OrderRun.on(vault.fetch(id(terms)));
         if (kept.isEmpty() && vault.isUnreadable(id(terms))) {
             throw new OrderFailure("its account cannot be decrypted with the cluster secret of this node");
         }
@@ -77,7 +77,7 @@ final class Accounts {
         String agreed =
                 session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)");
         Login login = builder.createLogin(session);
-        Waiting.on(vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
+        OrderRun.on(vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
         LOG.info("ACME account {} was created; terms of service: {}", login.getAccountLocation(), agreed);
         return login;
     }

@@ -1,5 +1,6 @@
 package io.weir.node.control.acme;
 
+import io.weir.config.model.Certificate.AcmeKey;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.certificates.Challenges;
 import io.weir.node.decide.certificate.CertificateNames;
@@ -7,18 +8,24 @@ import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.security.KeyPair;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Set;
 import org.shredzone.acme4j.Authorization;
 import org.shredzone.acme4j.Certificate;
+import org.shredzone.acme4j.Identifier;
 import org.shredzone.acme4j.Login;
 import org.shredzone.acme4j.Order;
 import org.shredzone.acme4j.PollableResource;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Challenge;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeLazyLoadingException;
 import org.shredzone.acme4j.exception.AcmeProtocolException;
@@ -203,6 +210,60 @@ final class AcmeClient {
 
         private static Duration shorter(Duration one, Duration other) {
             return one.compareTo(other) < 0 ? one : other;
+        }
+    }
+
+    /**
+     * A challenge served by every node until closed. Opening blocks during replication.
+     *
+     * @param challenge ready for validation by the server
+     */
+    private record Proof(Challenge challenge, Runnable closing) implements AutoCloseable {
+        /** @throws OrderFailure when the server does not offer this kind */
+        static Proof open(
+                io.weir.config.model.Certificate.Challenge kind, Authorization authorization, Challenges challenges)
+                throws OrderFailure, InterruptedException {
+            return switch (kind) {
+                case HTTP_01 -> {
+                    Http01Challenge http = authorization
+                            .findChallenge(Http01Challenge.class)
+                            .orElseThrow(() -> notOffered(kind, authorization));
+                    OrderRun.on(challenges.openHttp(http.getToken(), http.getAuthorization()));
+                    yield new Proof(http, () -> challenges.closeHttp(http.getToken()));
+                }
+                case TLS_ALPN_01 -> {
+                    TlsAlpn01Challenge tls = authorization
+                            .findChallenge(TlsAlpn01Challenge.class)
+                            .orElseThrow(() -> notOffered(kind, authorization));
+                    yield overTls(tls, authorization.getIdentifier(), challenges);
+                }
+            };
+        }
+
+        private static OrderFailure notOffered(
+                io.weir.config.model.Certificate.Challenge kind, Authorization authorization) {
+            return new OrderFailure("the server offers no " + kind.word() + " for "
+                    + authorization.getIdentifier().getValue());
+        }
+
+        private static Proof overTls(TlsAlpn01Challenge tls, Identifier host, Challenges challenges)
+                throws OrderFailure, InterruptedException {
+            try {
+                KeyPair keys = Keys.of(AcmeKey.RSA); // acme4j signs this certificate with nothing else
+                X509Certificate certificate = tls.createCertificate(keys, host);
+                String name = host.getValue().toLowerCase(Locale.ROOT);
+                OrderRun.on(challenges.openTls(
+                        name, Keys.pem("CERTIFICATE", certificate.getEncoded()), Keys.pem(keys.getPrivate())));
+                return new Proof(tls, () -> challenges.closeTls(name));
+            } catch (CertificateEncodingException e) {
+                throw new IllegalStateException("a generated certificate cannot be encoded", e);
+            }
+        }
+
+        /** Does not wait for the nodes. */
+        @Override
+        public void close() {
+            closing.run();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.control.shared.Reach;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.decide.certificate.OrderCourse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -36,14 +36,14 @@ final class Courses {
 
     /** Reads from a majority. Without one, nothing is ordered or recorded. Blocks. */
     OrderCourse fetch(String certificate) throws OrderFailure, InterruptedException {
-        return Waiting.on(vault.fetchAgreed(id(certificate)))
+        return OrderRun.on(vault.fetchAgreed(id(certificate)))
                 .map(Courses::parse)
                 .orElse(OrderCourse.NEW);
     }
 
     /** Blocks until a majority has stored the state. */
     void put(String certificate, OrderCourse course) throws OrderFailure, InterruptedException {
-        Waiting.on(vault.put(id(certificate), bytes(course)));
+        OrderRun.on(vault.put(id(certificate), bytes(course)));
     }
 
     CompletionStage<Reach> asked(String certificate) {

@@ -5,15 +5,20 @@ import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.certificates.UnusableCertificate;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
 import io.weir.node.decide.certificate.CertificateNames;
 import io.weir.node.decide.certificate.OrderCourse;
-import io.weir.node.decide.certificate.OrderTerms;
+import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
 import io.weir.node.decide.certificate.Validity;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** One order attempt, from the due check to storing the certificate. Blocks; runs only on the order thread. */
 final class OrderRun {
+    private static final long BOUND_SECONDS = 15;
     private static final Logger LOG = LoggerFactory.getLogger(OrderRun.class);
 
     private final AcmeClient client;
@@ -64,7 +70,7 @@ final class OrderRun {
         String name = certificate.name();
         try {
             OrderCourse course = courses.fetch(name);
-            Waiting.on(kept.refresh(Origin.ACME, name));
+            on(kept.refresh(Origin.ACME, name));
             if (kept.isUnreadable(Origin.ACME, name)) {
                 throw new OrderFailure("its stored data cannot be decrypted with the cluster secret of this node");
             }
@@ -118,7 +124,7 @@ final class OrderRun {
         LOG.info("certificate {}: ordering it for {} from {}", name, terms.hosts(), terms.directory());
         try {
             AcmeClient.Issued issued = client.order(terms);
-            Waiting.on(kept.keep(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
+            on(kept.keep(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
             Validity validity =
                     Validity.of(kept.get(Origin.ACME, name).orElseThrow().chain());
             courses.put(name, begun.succeeded(OrderTerms.of(terms), clock.instant(), validity));
@@ -153,5 +159,23 @@ final class OrderRun {
             LOG.warn("certificate {}: the failure could not be recorded: {}", name, e.reason());
         }
         return Outcome.FAILED;
+    }
+
+    /**
+     * Waits for a cluster operation, on the order thread only.
+     *
+     * @throws OrderFailure if the other nodes do not confirm it
+     */
+    static <T> T on(CompletionStage<T> stage) throws OrderFailure, InterruptedException {
+        try {
+            return stage.toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new OrderFailure("the other nodes do not reply");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof NotReplicated) {
+                throw new OrderFailure("most of the other nodes do not reply");
+            }
+            throw new IllegalStateException(e.getCause());
+        }
     }
 }

@@ -2,9 +2,12 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
+import io.weir.config.model.GatewayDocument;
 import io.weir.node.control.acme.OrderRun.Outcome;
+import io.weir.node.state.Certificates;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -166,4 +171,18 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
         /** The attempt is over. */
         record Ended(Outcome outcome) implements OrderCommand {}
     }
+
+    /**
+     * The orderer's dependencies.
+     *
+     * @param live the configuration whose certificates are ordered
+     * @param certificates this node's certificates
+     * @param ended receives the outcome of each attempt
+     */
+    record OrderPorts(
+            Supplier<GatewayDocument> live,
+            Certificates certificates,
+            OrderRun run,
+            InstantSource clock,
+            Consumer<Outcome> ended) {}
 }

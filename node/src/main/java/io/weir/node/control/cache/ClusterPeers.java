@@ -1,8 +1,8 @@
 package io.weir.node.control.cache;
 
 import io.weir.node.control.shared.SystemActors;
-import io.weir.node.state.BackendTls;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointPlan.BackendTls;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.PeerPlan;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.PeerBook;

@@ -4,7 +4,7 @@ import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.PurgeDesk;
 import io.weir.node.state.Spread;
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;

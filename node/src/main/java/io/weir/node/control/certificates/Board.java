@@ -1,8 +1,10 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -118,5 +120,33 @@ final class Board {
             }
         }
         changed.forEach(name -> listeners.forEach(listener -> listener.accept(name)));
+    }
+
+    /** The certificates of one configuration, by name. Written under the {@link Board} lock, read without it. */
+    static final class Shelf {
+        private volatile Map<String, Held> byName;
+
+        Shelf(Map<String, Held> byName) {
+            this.byName = Map.copyOf(byName);
+        }
+
+        @Nullable
+        Held get(String name) {
+            return byName.get(name);
+        }
+
+        Collection<Held> all() {
+            return byName.values();
+        }
+
+        Map<String, Held> byName() {
+            return byName;
+        }
+
+        void put(Held held) {
+            Map<String, Held> next = new LinkedHashMap<>(byName);
+            next.put(held.declared().name(), held);
+            byName = Map.copyOf(next);
+        }
     }
 }

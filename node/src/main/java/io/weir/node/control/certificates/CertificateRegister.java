@@ -3,13 +3,14 @@ package io.weir.node.control.certificates;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayDocument;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
-import io.weir.node.control.shared.NotReplicated;
-import io.weir.node.control.shared.Reach;
+import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.decide.certificate.CertificateNames;
 import io.weir.node.decide.certificate.Coverage;
-import io.weir.node.decide.certificate.Provability;
+import io.weir.node.decide.certificate.Coverage.Provability;
 import io.weir.node.state.CertificateDesk;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -195,5 +196,14 @@ public final class CertificateRegister implements CertificateDesk {
         List<String> lines = new ArrayList<>(Coverage.uncovered(document, names));
         lines.addAll(Provability.doubts(document));
         return lines;
+    }
+
+    /** Reports and triggers ACME orders. Thread-safe, never blocks. */
+    public interface Orders {
+        /** Empty for a certificate that does not use ACME. */
+        Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held);
+
+        /** Requests a new order. Completes when the request is replicated. */
+        CompletionStage<Reach> anew(String certificate);
     }
 }

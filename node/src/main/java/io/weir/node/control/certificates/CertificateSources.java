@@ -1,8 +1,10 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
+import io.weir.node.control.certificates.FileSource.FileMark;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import java.nio.file.Path;
 import java.time.Instant;

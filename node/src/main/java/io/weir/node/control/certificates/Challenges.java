@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.control.shared.Reach;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,9 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.control.shared.Reach;
+import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
 import io.weir.node.control.shared.ReplicatedValue;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

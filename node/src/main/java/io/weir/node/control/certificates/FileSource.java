@@ -4,7 +4,10 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.SecretRef;
 import io.weir.node.control.secret.LocalSecrets;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -54,5 +57,25 @@ final class FileSource {
                 .map(secrets::path)
                 .forEach(path -> marks.put(path, FileMark.of(path)));
         return marks;
+    }
+
+    /**
+     * File metadata that reveals changes without reading the file. Symlinks are followed, to detect swapped links (as in
+     * Kubernetes volumes) as well as files replaced by an editor.
+     *
+     * @param identity the inode; empty if the file does not exist
+     */
+    record FileMark(String identity, long bytes, FileTime modified) {
+        private static final FileMark NOWHERE = new FileMark("", 0, FileTime.fromMillis(0));
+
+        static FileMark of(Path path) {
+            try {
+                BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+                return new FileMark(
+                        String.valueOf(attributes.fileKey()), attributes.size(), attributes.lastModifiedTime());
+            } catch (IOException e) {
+                return NOWHERE;
+            }
+        }
     }
 }

@@ -1,7 +1,9 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.control.certificates.Board.Shelf;
+import io.weir.node.control.certificates.FileSource.FileMark;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -2,12 +2,14 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayDocument;
+import io.weir.node.control.certificates.Assembly.OcspResponse;
+import io.weir.node.control.certificates.Board.Shelf;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.decide.certificate.Expiry;
 import io.weir.node.decide.certificate.Validity;
-import io.weir.node.state.CertificateMaterial;
 import io.weir.node.state.Certificates;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.policy.api.StagingException;
 import java.time.Duration;
 import java.time.Instant;

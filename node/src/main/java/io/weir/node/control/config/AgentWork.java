@@ -1,13 +1,14 @@
 package io.weir.node.control.config;
 
-import io.weir.config.change.Change;
 import io.weir.config.change.DocumentDiff;
+import io.weir.config.change.DocumentDiff.Change;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
-import io.weir.config.size.HeapFullException;
+import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.config.size.MemoryNeed;
+import io.weir.node.control.config.RevisionStore.History;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.Stager;
 import io.weir.policy.api.StagingException;

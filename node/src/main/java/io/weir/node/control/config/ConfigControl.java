@@ -1,11 +1,12 @@
 package io.weir.node.control.config;
 
-import io.weir.config.change.Change;
 import io.weir.config.change.DocumentDiff;
+import io.weir.config.change.DocumentDiff.Change;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentText;
 import io.weir.config.parse.ParseResult;
+import io.weir.node.control.config.ConfigWriter.WriterView;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.Stager;
 import io.weir.protocol.cluster.ConfigAgentMessage;

@@ -1,5 +1,6 @@
 package io.weir.node.control.health;
 
+import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.state.EndpointStatus;
@@ -12,9 +13,11 @@ import io.weir.protocol.cluster.HealthMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -23,6 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
@@ -113,4 +118,43 @@ public final class ClusterHealth implements HealthDesk {
         }
         return drains.set(HealthView.key(upstream, endpoint), drain).thenApply(Optional::of);
     }
+
+    /** Endpoints drained by operators. Durable distributed data, written to all members before the operator gets a response. */
+    private static final class Drains {
+        private final ReplicatedValue<LWWMap<String, Boolean>> value;
+
+        private Drains(ActorSystem<?> system) {
+            value = new ReplicatedValue<>(system, LWWMapKey.create("durable-drains"), LWWMap.create());
+        }
+
+        /** @param listener called on every change, on any thread */
+        static Drains start(ActorSystem<?> system, Consumer<Set<String>> listener) {
+            Drains drains = new Drains(system);
+            drains.value.follow(all -> listener.accept(all.getEntries().entrySet().stream()
+                    .filter(Map.Entry::getValue)
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.toUnmodifiableSet())));
+            return drains;
+        }
+
+        /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */
+        CompletionStage<Spread> set(String key, Drain drain) {
+            boolean drains = drain != Drain.NO;
+            boolean moves = drain == Drain.SESSIONS_MOVE;
+            return value.updateAndReport(
+                    all -> all.put(value.self(), key, drains).put(value.self(), Drain.moveKey(key), moves),
+                    all -> is(all, key, drains) && is(all, Drain.moveKey(key), moves));
+        }
+
+        private static boolean is(LWWMap<String, Boolean> all, String key, boolean value) {
+            return all.getEntries().getOrDefault(key, false) == value;
+        }
+    }
+
+    /**
+     * The monitor's dependencies.
+     *
+     * @param returning called before an endpoint that had lost its clients receives traffic again
+     */
+    record HealthPorts(String nodeName, Probes probes, Observations observations, Consumer<EndpointStatus> returning) {}
 }

@@ -1,7 +1,7 @@
 package io.weir.node.control.health;
 
-import io.weir.node.decide.health.Reason;
 import io.weir.node.decide.health.Verdict;
+import io.weir.node.decide.health.Verdict.Reason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

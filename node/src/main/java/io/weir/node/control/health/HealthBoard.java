@@ -1,10 +1,10 @@
 package io.weir.node.control.health;
 
-import io.weir.config.model.Health;
+import io.weir.config.model.Upstream.Health;
 import io.weir.node.decide.health.HealthView;
-import io.weir.node.decide.health.Probers;
+import io.weir.node.decide.health.HealthView.Probers;
+import io.weir.node.decide.health.HealthView.ViewHash;
 import io.weir.node.decide.health.Verdict;
-import io.weir.node.decide.health.ViewHash;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.HealthDesk.EndpointHealth;
 import io.weir.node.state.Snapshot;

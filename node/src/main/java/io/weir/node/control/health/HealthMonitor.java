@@ -1,6 +1,7 @@
 package io.weir.node.control.health;
 
-import io.weir.config.model.Health;
+import io.weir.config.model.Upstream.Health;
+import io.weir.node.control.health.ClusterHealth.HealthPorts;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.decide.health.Verdict;

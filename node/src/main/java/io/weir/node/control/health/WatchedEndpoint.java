@@ -1,9 +1,9 @@
 package io.weir.node.control.health;
 
-import io.weir.config.model.Health;
+import io.weir.config.model.Upstream.Health;
 import io.weir.node.decide.health.HealthView;
+import io.weir.node.decide.health.HealthView.Probers;
 import io.weir.node.decide.health.ProbeHistory;
-import io.weir.node.decide.health.Probers;
 import io.weir.node.state.EndpointPlan;
 import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;

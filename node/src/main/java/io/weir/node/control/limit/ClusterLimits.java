@@ -2,25 +2,31 @@ package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy;
 import io.weir.node.control.limit.DeskCommand.Own;
+import io.weir.node.control.limit.LimitNode.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
+import io.weir.node.decide.limit.Cell;
+import io.weir.node.decide.limit.CellTable;
 import io.weir.node.decide.limit.Limit;
 import io.weir.node.decide.limit.LimitTimes;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.node.decide.limit.Pulse;
-import io.weir.node.state.LimitCounters;
 import io.weir.node.state.LimitQuery;
+import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiters;
+import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.Limiters;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -239,5 +245,48 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     @Override
     public long partitionsOwned() {
         return node.owned().size();
+    }
+
+    /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
+    static final class ClusterLimiter implements Limiter {
+        private final CellTable table;
+        private final WaitingRoom room;
+        private final Runnable callDesk;
+
+        ClusterLimiter(CellTable table, WaitingRoom room, Runnable callDesk) {
+            this.table = table;
+            this.room = room;
+            this.callDesk = callDesk;
+        }
+
+        @Override
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
+            Cell cell = table.find(key, start, end);
+            if (cell == null) {
+                return Admission.WAIT;
+            }
+            // Read the clock afresh: a paused process must find its leases expired.
+            long admission = cell.admit(System.nanoTime());
+            if (admission >= 0) {
+                answer.set(admission, fillNanos(table.limit(), admission));
+                return Admission.ADMITTED;
+            }
+            if (admission == Cell.WAIT) {
+                return Admission.WAIT;
+            }
+            answer.set(0, Cell.resetNanos(admission));
+            return Admission.DENIED;
+        }
+
+        @Override
+        public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
+            room.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
+            callDesk.run();
+        }
+
+        /** Time to refill a bucket that has at least {@code left} tokens. */
+        static long fillNanos(Limit limit, long left) {
+            return (long) ((limit.burst() - left) * 1e9 / limit.ratePerSecond());
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.control.limit;
 
+import io.weir.node.control.limit.LimitNode.OwnedPartitions;
 import io.weir.node.control.limit.LimitPartitionCommand.Own;
 import io.weir.node.decide.limit.Carry;
 import io.weir.node.decide.limit.OwnerBook;

@@ -1,6 +1,6 @@
 package io.weir.node.control.limit;
 
-import io.weir.node.control.limit.OwnedPartitions.Owned;
+import io.weir.node.control.limit.LimitNode.OwnedPartitions.Owned;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;

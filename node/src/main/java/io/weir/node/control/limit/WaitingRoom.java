@@ -1,11 +1,12 @@
 package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
+import io.weir.node.control.limit.ClusterLimits.ClusterLimiter;
 import io.weir.node.decide.limit.Cell;
 import io.weir.node.decide.limit.CellTable;
 import io.weir.node.decide.limit.NodeBook;
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter.Admission;
+import io.weir.node.state.Limiter.LimitAnswer;
 import io.weir.node.state.Limiter.Waiter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.weir.node.control.membership;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.Isolated;
+import io.weir.config.formation.NodeSettings.Isolated;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,12 +4,16 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.ControlPlane;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.Profile;
+import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.model.HostPort;
+import io.weir.node.control.membership.Discovery.DnsNames;
+import io.weir.node.control.membership.Members.MembersLog;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.EntryMessage;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /** This node's cluster membership and the lifecycle of its actor system. Thread-safe. */
 public final class Membership {
+
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final String DRAIN = CoordinatedShutdown.PhaseBeforeServiceUnbind();
 
@@ -251,6 +256,27 @@ public final class Membership {
         @Override
         public String toString() {
             return "the node was asked to stop";
+        }
+    }
+
+    // Detects a seed entry that is an alias of this node. Nodes only accept messages for their own configured address.
+
+    /** A warning if a seed entry is an alias of this node, which only accepts messages for its exact address. May query DNS. */
+    public static Optional<String> warning(NodeSettings.Cluster cluster) {
+        HostPort own = cluster.address();
+        return cluster.seeds().stream()
+                .filter(seed -> seed.port() == own.port() && !seed.host().equalsIgnoreCase(own.host()))
+                .filter(seed -> isSame(seed.host(), own.host()))
+                .findFirst()
+                .map(seed -> "weir.cluster.seeds calls this node " + seed + ", but its weir.cluster.address is "
+                        + own.host() + ": others cannot join through it; use the same in both settings");
+    }
+
+    private static boolean isSame(String seed, String own) {
+        try {
+            return InetAddress.getByName(seed).equals(InetAddress.getByName(own));
+        } catch (UnknownHostException e) {
+            return false;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.control.replay;
 
+import io.weir.node.control.replay.ReplayDesk.ReplayCommand;
 import io.weir.node.state.Replays;
 import java.time.Duration;
 import java.util.concurrent.Executor;

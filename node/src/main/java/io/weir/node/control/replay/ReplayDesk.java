@@ -1,7 +1,7 @@
 package io.weir.node.control.replay;
 
-import io.weir.node.decide.signature.Ballot;
 import io.weir.node.decide.signature.SeenMarks;
+import io.weir.node.decide.signature.SeenMarks.Ballot;
 import io.weir.node.state.Replays;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
@@ -10,7 +10,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -218,5 +220,23 @@ final class ReplayDesk {
             end(oldest, oldest.ballot().atLast());
         }
         return Behaviors.same();
+    }
+
+    /** The protocol of the replay agent. */
+    sealed interface ReplayCommand {
+        /** A request of this node. */
+        record Show(Replays.Mark mark, Executor loop, Consumer<Replays.Seen> then) implements ReplayCommand {}
+
+        /** A message from another node. */
+        record Wire(ReplayMessage message) implements ReplayCommand {}
+
+        /** The replay agents of all nodes. */
+        record Desks(Receptionist.Listing listing) implements ReplayCommand {}
+
+        /** Messages to self. */
+        enum Own implements ReplayCommand {
+            LOOK_AT_TIME,
+            FORGET
+        }
     }
 }

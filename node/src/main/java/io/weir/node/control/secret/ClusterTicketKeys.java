@@ -1,7 +1,7 @@
 package io.weir.node.control.secret;
 
-import io.weir.node.control.shared.Reach;
 import io.weir.node.control.shared.ReplicatedValue;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.decide.ticket.TicketRing;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.TicketKeys;

@@ -1,7 +1,7 @@
 package io.weir.node.control.secret;
 
-import io.weir.node.control.shared.Reach;
 import io.weir.node.control.shared.ReplicatedValue;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.state.Sealing;
 import java.time.Duration;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package io.weir.node.control.secret;
 
-import io.weir.node.control.shared.NotReplicated;
-import io.weir.node.control.shared.Reach;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,12 @@
 package io.weir.node.control.session;
 
+import io.weir.node.control.session.SessionDesks.OwnedSessions;
+import io.weir.node.control.session.SessionPartition.SessionPartitionCommand;
 import io.weir.node.control.shared.PartitionExtractor;
-import io.weir.node.decide.session.SessionKey;
+import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.SessionDesk;
-import io.weir.node.state.SessionQuery;
+import io.weir.node.state.SessionDesk.SessionQuery;
 import io.weir.protocol.admin.SessionsView;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;

@@ -1,5 +1,6 @@
 package io.weir.node.control.session;
 
+import io.weir.node.control.session.HmacCookieSigner.CookieKey;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.CookieSigner;
 import java.security.SecureRandom;

@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,39 @@ final class HmacCookieSigner implements CookieSigner {
                 throw new IllegalArgumentException("a signer needs at least one key");
             }
             return new Keys(newest, Collections.unmodifiableMap(byId));
+        }
+    }
+
+    /**
+     * A secret that signs session cookies.
+     *
+     * @param id names the key in a cookie; token characters
+     * @param issuedSeconds Unix time; the newest key signs, every known key verifies
+     * @param secret base64url
+     */
+    record CookieKey(String id, long issuedSeconds, String secret) {
+        /** A total order, so that nodes with the same keys sign with the same one. */
+        static final Comparator<CookieKey> NEWEST_LAST =
+                Comparator.comparingLong(CookieKey::issuedSeconds).thenComparing(CookieKey::id);
+
+        static CookieKey parse(String text) {
+            String[] parts = text.split(":", 3);
+            return new CookieKey(parts[0], Long.parseLong(parts[1]), parts[2]);
+        }
+
+        /** The form kept in distributed data. */
+        String text() {
+            return id + ':' + issuedSeconds + ':' + secret;
+        }
+
+        byte[] secretBytes() {
+            return Base64.getUrlDecoder().decode(secret);
+        }
+
+        /** Keeps the secret out of logs. */
+        @Override
+        public String toString() {
+            return "CookieKey[" + id + "]";
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.weir.node.control.session;
 
-import io.weir.node.decide.session.SessionKey;
+import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.protocol.cluster.SessionMessage.Session;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.weir.node.control.session;
 
-import io.weir.node.decide.session.SessionKey;
+import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.node.state.PrivateFiles;
 import io.weir.protocol.hash.Sha256;
 import java.io.BufferedInputStream;

@@ -1,9 +1,10 @@
 package io.weir.node.control.session;
 
-import io.weir.node.control.session.SessionPartitionCommand.Own;
-import io.weir.node.decide.session.SessionKey;
+import io.weir.node.control.session.SessionDesks.OwnedSessions;
+import io.weir.node.control.session.SessionPartition.SessionPartitionCommand.Own;
 import io.weir.node.decide.session.SessionTable;
 import io.weir.node.decide.session.SessionTable.Held;
+import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
 import java.time.Duration;
@@ -214,5 +215,24 @@ final class SessionPartition {
     private Behavior<SessionPartitionCommand> forget() {
         owned.remove(partition, table);
         return Behaviors.same();
+    }
+
+    /** The protocol of a session partition. */
+    sealed interface SessionPartitionCommand {
+        /** A message from a node. */
+        record Wire(SessionMessage message) implements SessionPartitionCommand {}
+
+        /** The session agents of all nodes. */
+        record Desks(Receptionist.Listing listing) implements SessionPartitionCommand {}
+
+        /** No other node confirmed its copy in time. */
+        record NotRemembered(long number) implements SessionPartitionCommand {}
+
+        /** Messages to self. */
+        enum Own implements SessionPartitionCommand {
+            RECALL_OVER,
+            SWEEP,
+            STOP
+        }
     }
 }

@@ -136,4 +136,26 @@ public final class ReplicatedValue<D extends ReplicatedData> {
     private ActorRef<Replicator.Command> replicator() {
         return DistributedData.get(system).replicator();
     }
+
+    /** A majority did not confirm a write in time. It may still be replicated later. */
+    public static final class NotReplicated extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        /** @param response the reply received instead of a confirmation */
+        public NotReplicated(String key, Object response) {
+            super("no majority of the nodes confirmed " + key + " in time ("
+                    + response.getClass().getSimpleName() + ")");
+        }
+    }
+
+    /** Which nodes confirmed a write (on disk, if durable). The rest receive it by gossip in about a second. */
+    public enum Reach {
+        EVERY_NODE,
+        MAJORITY;
+
+        /** The weaker of the two. */
+        public Reach and(Reach other) {
+            return this == EVERY_NODE ? other : this;
+        }
+    }
 }

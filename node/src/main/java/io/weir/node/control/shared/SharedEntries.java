@@ -1,5 +1,6 @@
 package io.weir.node.control.shared;
 
+import io.weir.config.formation.ControlPlane;
 import io.weir.node.state.Spread;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.EntryMessage.Held;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -22,7 +24,9 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
+import org.apache.pekko.cluster.ddata.LWWMapKey;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
@@ -244,6 +248,81 @@ public final class SharedEntries {
                         asked.forEach((member, answer) -> all.put(member, answer.join()));
                         return goOn(all, members, ask);
                     });
+        }
+    }
+
+    /** Tracks whether this node is in sync with the others. Thread-safe. */
+    static final class CatchUp {
+        private static final int NEVER = -1;
+
+        private final CompletableFuture<Void> first = new CompletableFuture<>();
+        private final AtomicInteger absences = new AtomicInteger();
+        private volatile int covered = NEVER;
+
+        boolean done() {
+            return covered == absences.get();
+        }
+
+        CompletionStage<Void> first() {
+            return first.minimalCompletionStage();
+        }
+
+        /** Invalidates completed and running reads after an absence. */
+        void wasAway() {
+            absences.incrementAndGet();
+        }
+
+        /** @return a token for the read that starts now, to pass to {@link #end} */
+        int begin() {
+            return absences.get();
+        }
+
+        void end(int begun) {
+            covered = begun;
+            first.complete(null);
+        }
+
+        /** Contact with the other nodes was lost. */
+        void lost() {
+            covered = NEVER;
+        }
+    }
+
+    /**
+     * Spreads entries over distributed data keys, keeping each far below the frame size. The shard count is part of the
+     * on-disk format and must not change.
+     */
+    static final class EntryShards {
+        private final List<Key<LWWMap<String, String>>> keys = new ArrayList<>();
+        private final String wire;
+
+        EntryShards(String name, int count) {
+            wire = "weir-" + name + "-wire";
+            for (int shard = 0; shard < count; shard++) {
+                keys.add(LWWMapKey.create(ControlPlane.DURABLE_PREFIX + name + '-' + shard));
+            }
+        }
+
+        /** The name of each node's actor for remote messages. */
+        String wire() {
+            return wire;
+        }
+
+        int count() {
+            return keys.size();
+        }
+
+        Key<LWWMap<String, String>> key(int shard) {
+            return keys.get(shard);
+        }
+
+        /** The shard number of a key. */
+        int numbered(String keyId) {
+            return Integer.parseInt(keyId.substring(keyId.lastIndexOf('-') + 1));
+        }
+
+        int of(String id) {
+            return Math.floorMod(id.hashCode(), keys.size());
         }
     }
 }

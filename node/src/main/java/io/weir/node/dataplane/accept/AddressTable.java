@@ -1,8 +1,16 @@
 package io.weir.node.dataplane.accept;
 
+import io.netty.channel.Channel;
+import io.weir.config.model.Listener.ListenerLimits.PerAddress;
+import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.decide.protect.Pace;
+import io.weir.node.state.Recorder.ConnectionRefusal;
 import java.net.InetAddress;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,5 +101,119 @@ final class AddressTable {
     /** Number of tracked addresses. */
     long size() {
         return visitors.mappingCount();
+    }
+
+    /** The state of an address that has open or recent connections. Thread-safe. */
+    static final class Visitor {
+        private static final int RETIRED = -1;
+
+        final Long key;
+        private final AtomicInteger open = new AtomicInteger();
+        private final AtomicLong fullAt;
+        private final AtomicBoolean queued = new AtomicBoolean();
+
+        /** The result of {@link #enter}. */
+        enum Entry {
+            IN,
+            FULL,
+            /** The entry was evicted; get a new one from the table. */
+            RETIRED
+        }
+
+        Visitor(Long key, long now) {
+            this.key = key;
+            this.fullAt = new AtomicLong(now);
+        }
+
+        /** Adds a connection if there are fewer than {@code most}. */
+        Entry enter(int most) {
+            int before = open.get();
+            while (before >= 0 && before < most) {
+                if (open.compareAndSet(before, before + 1)) {
+                    return Entry.IN;
+                }
+                before = open.get();
+            }
+            return before < 0 ? Entry.RETIRED : Entry.FULL;
+        }
+
+        /** Removes a connection; returns true if it was the last. */
+        boolean leave() {
+            return open.decrementAndGet() == 0;
+        }
+
+        boolean isOpen() {
+            return open.get() > 0;
+        }
+
+        /** Whether the rate allows another connection now. If so, it is counted. */
+        boolean keeps(Pace pace, long now) {
+            long before = fullAt.get();
+            while (pace.admits(before, now)) {
+                if (fullAt.compareAndSet(before, pace.after(before, now))) {
+                    return true;
+                }
+                before = fullAt.get();
+            }
+            return false;
+        }
+
+        /** Retires the entry if it holds no state. Later attempts to enter fail. */
+        boolean retire(long now) {
+            return fullAt.get() - now <= 0 && open.compareAndSet(0, RETIRED);
+        }
+
+        /** Returns false if it is already queued for eviction. */
+        boolean queue() {
+            return queued.compareAndSet(false, true);
+        }
+
+        void unqueue() {
+            queued.set(false);
+        }
+    }
+
+    /**
+     * Per-address connection limits of a listener. Connections are counted even without a limit, so that one added later
+     * starts from correct counts. Thread-safe.
+     */
+    static final class AddressLimits {
+        private final ListenerGate gate;
+        private final AddressTable addresses;
+
+        AddressLimits(ListenerGate gate, AddressTable addresses) {
+            this.gate = gate;
+            this.addresses = addresses;
+        }
+
+        /** Returns null if admitted. The connection then counts until closed, unless the address table is full. */
+        @Nullable
+        ConnectionRefusal admit(Channel connection, InetAddress address) {
+            long now = System.nanoTime();
+            boolean trusted = gate.trusts(address);
+            PerAddress limits = gate.perAddress();
+            int most = trusted || limits.connections() == 0 ? Integer.MAX_VALUE : limits.connections();
+            Visitor visitor = addresses.of(address, now);
+            Visitor.Entry entry = visitor == null ? Visitor.Entry.IN : visitor.enter(most);
+            while (visitor != null && entry == Visitor.Entry.RETIRED) {
+                addresses.remove(visitor);
+                visitor = addresses.of(address, now);
+                entry = visitor == null ? Visitor.Entry.IN : visitor.enter(most);
+            }
+            if (visitor == null) {
+                return null;
+            }
+            if (entry == Visitor.Entry.FULL) {
+                return ConnectionRefusal.CONNECTIONS_PER_ADDRESS;
+            }
+            Pace pace = gate.pace();
+            if (pace != null && !trusted && !visitor.keeps(pace, now)) {
+                addresses.leave(visitor, now);
+                return ConnectionRefusal.NEW_CONNECTIONS_PER_ADDRESS;
+            }
+            Visitor entered = visitor;
+            connection.closeFuture().addListener(closed -> addresses.leave(entered, System.nanoTime()));
+            return null;
+        }
     }
 }

@@ -10,7 +10,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.UnixChannelOption;
 import io.netty.handler.ssl.SslContext;
+import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
+import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.http1.ClientConnection;
@@ -20,8 +22,8 @@ import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.HelloHandler;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.tls.TlsFront;
-import io.weir.node.state.ConnectionRefusal;
 import io.weir.node.state.Recorder;
+import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -213,6 +215,35 @@ final class Binder {
         private static void reset(Channel connection) {
             connection.config().setOption(ChannelOption.SO_LINGER, 0);
             connection.unsafe().closeForcibly();
+        }
+    }
+
+    /**
+     * A listener's sockets: one for each loop where the transport allows it.
+     *
+     * @param address as configured, without the node's offset
+     */
+    record BoundListener(HostPort address, ListenerGate gate, List<Channel> sockets) {
+        private static final long CLOSING_MILLIS = 1_000;
+
+        BoundListener {
+            sockets = List.copyOf(sockets);
+        }
+
+        /** The bound address. */
+        InetSocketAddress local() {
+            return (InetSocketAddress) sockets.get(0).localAddress();
+        }
+
+        /** Starts accepting, including connections that queued during staging. */
+        void accept() {
+            sockets.forEach(socket -> socket.config().setAutoRead(true));
+        }
+
+        /** Returns once the loops have closed the sockets. Blocks briefly; never call on an event loop. */
+        void close() {
+            List<ChannelFuture> closing = sockets.stream().map(Channel::close).toList();
+            closing.forEach(one -> one.awaitUninterruptibly(CLOSING_MILLIS));
         }
     }
 }

@@ -1,19 +1,29 @@
 package io.weir.node.dataplane.accept;
 
 import io.netty.handler.ssl.SslContext;
+import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
+import io.weir.config.model.Listener.ListenerLimits;
+import io.weir.config.model.Listener.ListenerLimits.PerAddress;
+import io.weir.config.model.Listener.ListenerTimeouts;
+import io.weir.config.model.Route.Action;
+import io.weir.node.dataplane.accept.Binder.BoundListener;
 import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.tls.TlsFront;
 import io.weir.node.dataplane.tls.TlsFronts;
 import io.weir.node.state.RoutePlan;
+import io.weir.node.state.RoutePlan.WeightedTargets;
+import io.weir.node.state.UpstreamPlan;
+import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,6 +141,47 @@ public final class ListenerSet {
         BoundListener known = door;
         if (known != null) {
             known.close();
+        }
+    }
+
+    /** The internal listener for other nodes, and its only route. */
+    public static final class Door {
+        private static final String NAME = "weir-peers";
+        private static final int HEAD_BYTES = 128 * 1024;
+        private static final int FIELDS = 512;
+        private static final int CONNECTIONS = 4096;
+
+        private Door() {}
+
+        public static Listener listener(HostPort address) {
+            return new Listener(
+                    NAME,
+                    address,
+                    new ListenerLimits(HEAD_BYTES, FIELDS, 1, CONNECTIONS, 1, PerAddress.UNBOUNDED),
+                    ListenerTimeouts.DEFAULT,
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    false,
+                    Listener.USUAL_PROTOCOLS);
+        }
+
+        /** A route on which {@code doorkeeper} responds to every request. */
+        public static RoutePlan route(Filter doorkeeper) {
+            return new RoutePlan(
+                    0,
+                    NAME,
+                    new Filter[] {doorkeeper},
+                    new Action.Respond(404, "", ""),
+                    new WeightedTargets(new UpstreamPlan[0], new int[0]),
+                    Optional.empty(),
+                    FieldEdits.NONE,
+                    FieldEdits.NONE,
+                    Map.of(),
+                    new byte[0],
+                    List.of(),
+                    null,
+                    null);
         }
     }
 }

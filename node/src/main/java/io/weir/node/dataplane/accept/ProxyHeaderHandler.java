@@ -5,15 +5,16 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.AnnouncedPeer;
 import io.weir.node.dataplane.exchange.ListenerGate;
-import io.weir.node.dataplane.loop.Arrived;
+import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeaderReader;
-import io.weir.node.decide.proxy.ProxyReading;
-import io.weir.node.state.ConnectionRefusal;
+import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyReading;
+import io.weir.node.state.Recorder.ConnectionRefusal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -57,7 +58,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
             in.release();
             return;
         }
-        held = held == null ? in : Arrived.join(held, in);
+        held = held == null ? in : BufferRoom.join(held, in);
         int count = Math.min(held.readableBytes(), ProxyHeaderReader.MAX_BYTES);
         ProxyReading reading = ProxyHeaderReader.read(ByteBufUtil.getBytes(held, held.readerIndex(), count));
         if (reading instanceof ProxyReading.Complete complete) {

@@ -2,11 +2,16 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.decide.route.Relocation;
+import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.WebSocketHandshake;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Writes response heads for clients: edited upstream heads and local ones. Confined to one loop. */
@@ -147,5 +152,129 @@ public final class AnswerWriter {
             case USUAL -> {}
         }
         out.line();
+    }
+
+    /** Detects server-sent events, whose responses may last indefinitely. */
+    static final class EventStream {
+        private static final byte[] CONTENT_TYPE = Octets.ascii("content-type");
+        private static final byte[] EVENTS = Octets.ascii("text/event-stream");
+
+        private EventStream() {}
+
+        /** Whether the response is a stream of server-sent events, ignoring media type parameters. */
+        static boolean is(ParsedResponse head) {
+            FieldTable fields = head.fields();
+            byte[] buffer = head.buffer();
+            for (int field = 0; field < fields.count(); field++) {
+                if (Octets.same(buffer, fields.nameStart(field), fields.nameEnd(field), CONTENT_TYPE)) {
+                    int start = fields.valueStart(field);
+                    int end = start + EVENTS.length;
+                    return end <= fields.valueEnd(field)
+                            && Octets.same(buffer, start, end, EVENTS)
+                            && (end == fields.valueEnd(field) || buffer[end] == ';' || buffer[end] == ' ');
+                }
+            }
+            return false;
+        }
+    }
+
+    /** Reason phrases for local responses. */
+    static final class Reasons {
+        private Reasons() {}
+
+        static String of(int status) {
+            return switch (status) {
+                case 102 -> "Processing";
+                case 103 -> "Early Hints";
+                case 200 -> "OK";
+                case 201 -> "Created";
+                case 202 -> "Accepted";
+                case 203 -> "Non-Authoritative Information";
+                case 204 -> "No Content";
+                case 205 -> "Reset Content";
+                case 206 -> "Partial Content";
+                case 301 -> "Moved Permanently";
+                case 302 -> "Found";
+                case 303 -> "See Other";
+                case 304 -> "Not Modified";
+                case 307 -> "Temporary Redirect";
+                case 308 -> "Permanent Redirect";
+                case 400 -> "Bad Request";
+                case 401 -> "Unauthorized";
+                case 403 -> "Forbidden";
+                case 404 -> "Not Found";
+                case 405 -> "Method Not Allowed";
+                case 406 -> "Not Acceptable";
+                case 408 -> "Request Timeout";
+                case 409 -> "Conflict";
+                case 410 -> "Gone";
+                case 411 -> "Length Required";
+                case 412 -> "Precondition Failed";
+                case 413 -> "Content Too Large";
+                case 414 -> "URI Too Long";
+                case 415 -> "Unsupported Media Type";
+                case 416 -> "Range Not Satisfiable";
+                case 417 -> "Expectation Failed";
+                case 421 -> "Misdirected Request";
+                case 422 -> "Unprocessable Content";
+                case 426 -> "Upgrade Required";
+                case 429 -> "Too Many Requests";
+                case 431 -> "Request Header Fields Too Large";
+                case 500 -> "Internal Server Error";
+                case 501 -> "Not Implemented";
+                case 502 -> "Bad Gateway";
+                case 503 -> "Service Unavailable";
+                case 504 -> "Gateway Timeout";
+                case 505 -> "HTTP Version Not Supported";
+                default -> "";
+            };
+        }
+    }
+
+    /** Rewrites upstream URLs in a response head to their client-facing form. Only changed values are rewritten. */
+    static final class RelocatedHead {
+        private static final FieldName LOCATION = FieldName.of("location");
+        private static final FieldName CONTENT_LOCATION = FieldName.of("content-location");
+
+        private RelocatedHead() {}
+
+        /**
+         * @param request supplies the client-facing host
+         * @param endpoint {@code host:port}
+         */
+        static ParsedResponse of(ParsedResponse head, Relocation relocation, RequestHead request, String endpoint) {
+            ParsedResponse relocated = head;
+            for (int field = head.fields().count() - 1; field >= 0; field--) {
+                FieldTable fields = relocated.fields();
+                byte[] buffer = relocated.buffer();
+                int nameStart = fields.nameStart(field);
+                int nameEnd = fields.nameEnd(field);
+                if (LOCATION.matches(buffer, nameStart, nameEnd)
+                        || CONTENT_LOCATION.matches(buffer, nameStart, nameEnd)) {
+                    int start = fields.valueStart(field);
+                    int end = fields.valueEnd(field);
+                    String address = new String(buffer, start, end - start, StandardCharsets.ISO_8859_1);
+                    String host = request.text(request.hostStart(), request.authorityEnd());
+                    String mapped = relocation.of(address, host, endpoint);
+                    relocated = mapped.equals(address) ? relocated : with(relocated, start, end, mapped);
+                }
+            }
+            return relocated;
+        }
+
+        private static ParsedResponse with(ParsedResponse head, int start, int end, String value) {
+            byte[] buffer = head.buffer();
+            ByteArrayOutputStream out = new ByteArrayOutputStream(head.fields().end() + value.length());
+            out.write(buffer, 0, start);
+            out.writeBytes(value.getBytes(StandardCharsets.ISO_8859_1));
+            out.write(buffer, end, head.fields().end() - end);
+            out.writeBytes(Octets.ascii("\r\n"));
+            ParsedResponse changed = new ParsedResponse();
+            byte[] bytes = out.toByteArray();
+            if (changed.parse(bytes, bytes.length) <= 0) {
+                throw new IllegalStateException("the relocated request head cannot be parsed");
+            }
+            return changed;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.config.model.Retry;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamLane;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.decide.retry.Retries;

@@ -2,11 +2,14 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.exchange.AnswerWriter.EventStream;
+import io.weir.node.dataplane.exchange.AnswerWriter.RelocatedHead;
+import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamLane;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.AnswerSink;
-import io.weir.node.dataplane.upstream.ConnectionTaker;
 import io.weir.node.dataplane.upstream.Failure;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.decide.route.Relocation;
 import io.weir.node.state.EndpointPlan;

@@ -1,14 +1,20 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.dataplane.fields.FieldsReader;
 import io.weir.node.dataplane.fields.FieldsWriter;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.decide.retry.Retries;
+import io.weir.node.decide.retry.RetryBudget;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.policy.api.Tenure;
+import io.weir.policy.api.Identity.Tenure;
+import io.weir.protocol.http.Method;
+import io.weir.protocol.http.Octets;
+import io.weir.protocol.http.ParsedRequest;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -264,6 +270,76 @@ public final class LoopTraffic {
                     exchange.endTenure();
                 }
             }
+        }
+    }
+
+    /**
+     * Serves pending ACME HTTP-01 challenges (RFC 8555 §8.3). Runs before routing on every listener, since the CA follows
+     * redirects. Usually inspects only one byte of the path.
+     */
+    static final class ChallengeAnswers {
+        static final String CONTENT_TYPE = "application/octet-stream";
+        private static final byte[] FOLDER = Octets.ascii("/.well-known/acme-challenge/");
+
+        private final Certificates certificates;
+
+        ChallengeAnswers(Certificates certificates) {
+            this.certificates = certificates;
+        }
+
+        /** The response body, or null if the request is not for a pending challenge. */
+        byte @Nullable [] to(ParsedRequest request) {
+            int start = request.pathStart();
+            int token = start + FOLDER.length;
+            byte[] buffer = request.buffer();
+            if (request.pathEnd() <= token || buffer[start + 1] != '.') {
+                return null;
+            }
+            boolean asks = request.method() == Method.GET || request.method() == Method.HEAD;
+            if (!asks || !Arrays.equals(buffer, start, token, FOLDER, 0, FOLDER.length)) {
+                return null;
+            }
+            String answer = certificates.httpChallenge(request.text(token, request.pathEnd()));
+            return answer == null ? null : answer.getBytes(StandardCharsets.US_ASCII);
+        }
+    }
+
+    /** A client connection that can be drained or aborted. Confined to its loop. */
+    public interface OpenConnection {
+        /** Closes once idle, and rejects new requests if the protocol can signal that. */
+        void drain();
+
+        /** Closes it at once. */
+        void abort();
+    }
+
+    /** Per-loop state of one upstream. The counts outlive revisions. Confined to its loop. */
+    static final class UpstreamLane {
+        final RetryBudget budget = new RetryBudget();
+        int active;
+        UpstreamPlan plan;
+        Retries retries;
+        long connectNanos;
+        long responseNanos;
+        long idleNanos;
+        long totalNanos;
+        int mostFailuresInARow;
+
+        UpstreamLane(UpstreamPlan plan) {
+            this.plan = plan;
+            this.retries = new Retries(plan.model().retry());
+            follow(plan);
+        }
+
+        void follow(UpstreamPlan newPlan) {
+            plan = newPlan;
+            retries = new Retries(newPlan.model().retry());
+            UpstreamTimeouts timeouts = newPlan.model().timeouts();
+            connectNanos = timeouts.connect().toNanos();
+            responseNanos = timeouts.response().toNanos();
+            idleNanos = timeouts.idle().toNanos();
+            totalNanos = timeouts.total().toNanos();
+            mostFailuresInARow = newPlan.model().health().passive().consecutiveFailures();
         }
     }
 }

@@ -1,5 +1,13 @@
 package io.weir.node.dataplane.exchange;
 
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import io.weir.node.dataplane.exchange.ListenerGate.Trust;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The remote end of a client connection.
  *
@@ -8,4 +16,39 @@ package io.weir.node.dataplane.exchange;
  * @param trusted whether it is a trusted proxy
  * @param secure whether it uses TLS
  */
-public record Peer(byte[] address, byte[] text, boolean trusted, boolean secure) {}
+public record Peer(byte[] address, byte[] text, boolean trusted, boolean secure) {
+    /** Caches a connection's {@link Peer} for the live revision's trusted networks. Confined to its loop. */
+    public static final class PeerView {
+        private final ListenerGate gate;
+        private final boolean secure;
+        private @Nullable Peer peer;
+        private @Nullable Trust peerTrust;
+
+        /** @param secure whether the connection is over TLS */
+        public PeerView(ListenerGate gate, boolean secure) {
+            this.gate = gate;
+            this.secure = secure;
+        }
+
+        @SuppressWarnings("ReferenceEquality") // recomputed when a revision changes the trusted networks
+        public Peer of(Channel channel) {
+            Trust trust = gate.terms().trust();
+            Peer known = peer;
+            if (known == null || peerTrust != trust) {
+                InetAddress address = address(channel);
+                byte[] figures = NetUtil.toAddressString(address).getBytes(StandardCharsets.US_ASCII);
+                known = new Peer(address.getAddress(), figures, trust.trusts(address.getAddress()), secure);
+                peer = known;
+                peerTrust = trust;
+            }
+            return known;
+        }
+
+        private static InetAddress address(Channel channel) {
+            if (AnnouncedPeer.client(channel) instanceof InetSocketAddress client) {
+                return client.getAddress();
+            }
+            throw new IllegalStateException("the connection is gone");
+        }
+    }
+}

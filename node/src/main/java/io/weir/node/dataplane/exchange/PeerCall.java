@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.upstream.AnswerSink;
-import io.weir.node.dataplane.upstream.ConnectionTaker;
 import io.weir.node.dataplane.upstream.Failure;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.PeerPlan;
-import io.weir.policy.api.PeerAnswer;
+import io.weir.policy.api.PeerBook.PeerAnswer;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.node.dataplane.exchange.RequestWriter.CookieLines;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.UpstreamRequest;

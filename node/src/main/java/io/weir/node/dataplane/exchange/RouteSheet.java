@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.config.model.Action;
 import io.weir.config.model.FieldEdits;
+import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.decide.route.Relocation;
 import io.weir.node.state.RoutePlan;

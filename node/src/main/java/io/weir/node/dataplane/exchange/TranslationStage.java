@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
+import io.weir.node.dataplane.exchange.AnswerWriter.Reasons;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BodyTranslation;
 import io.weir.policy.api.RequestTranslation;

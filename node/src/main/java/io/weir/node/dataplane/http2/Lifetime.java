@@ -3,7 +3,9 @@ package io.weir.node.dataplane.http2;
 import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.SETTINGS_TIMEOUT;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.weir.node.dataplane.http2.Calm.FrameWatch;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.loop.Timed;
 
@@ -117,6 +119,56 @@ final class Lifetime extends Timed {
             connection.end(Http2Exception.connectionError(SETTINGS_TIMEOUT, "the settings were not acknowledged"));
         } else {
             tellLastStream();
+        }
+    }
+
+    /** Enforces {@code timeouts.head} from the first to the last byte of a header block. One per connection. */
+    static final class HeadClock extends Timed {
+        private final Http2ClientConnection connection;
+        private final FrameWatch watch;
+        private boolean running;
+
+        HeadClock(Http2ClientConnection connection, FrameWatch watch) {
+            this.connection = connection;
+            this.watch = watch;
+        }
+
+        /** Inspects input before it is decoded. */
+        void look(ByteBuf in) throws Http2Exception {
+            watch.look(in);
+        }
+
+        /** Starts or stops the timer after decoding. */
+        void follow() {
+            if (running != watch.inHead()) {
+                running = !running;
+                if (running) {
+                    start();
+                } else {
+                    connection.traffic().loop().timer().clear(this);
+                }
+            }
+        }
+
+        private void start() {
+            connection
+                    .traffic()
+                    .loop()
+                    .timer()
+                    .set(this, System.nanoTime() + connection.terms().headNanos());
+        }
+
+        void stop() {
+            connection.traffic().loop().timer().remove(this);
+        }
+
+        @Override
+        protected void onDeadline(long nowNanos) {
+            if (connection.reads()) {
+                connection.headIsLate();
+            } else { // the gateway itself has paused reading
+                start();
+            }
         }
     }
 }

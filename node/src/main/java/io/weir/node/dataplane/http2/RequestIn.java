@@ -6,7 +6,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.Exchange;
-import io.weir.node.dataplane.loop.Arrived;
+import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
@@ -62,7 +62,7 @@ final class RequestIn {
             throw malformed();
         }
         ByteBuf before = pending;
-        ByteBuf all = before == null ? data.retain() : Arrived.join(before, data.retain());
+        ByteBuf all = before == null ? data.retain() : BufferRoom.join(before, data.retain());
         pending = all;
         int waiting = all.readableBytes();
         if (ended) {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -18,8 +19,9 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
-import io.weir.node.dataplane.fields.FieldsDecoder;
+import io.weir.node.dataplane.fields.FieldsReader.FieldsDecoder;
 import io.weir.node.dataplane.fields.Urgency;
+import io.weir.node.dataplane.http2.OutFlow.FramesOut;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -123,5 +125,38 @@ record Wire(
                 (name, value) -> SET_COOKIE.contentEquals(name) || REQUEST_ID.contentEquals(name);
 
         private Sensitive() {}
+    }
+
+    /** Notifies streams and their connection of stream state changes. */
+    static final class StreamsClosed extends Http2ConnectionAdapter {
+        private final Http2ClientConnection connection;
+        private final Wire wire;
+
+        StreamsClosed(Http2ClientConnection connection, Wire wire) {
+            this.connection = connection;
+            this.wire = wire;
+        }
+
+        @Override
+        public void onStreamActive(Http2Stream stream) {
+            connection.streamOpened(stream.id());
+        }
+
+        @Override
+        public void onStreamHalfClosed(Http2Stream stream) {
+            ServedStream served = wire.served(stream);
+            if (served != null && !stream.state().localSideOpen()) {
+                served.onAnswered();
+            }
+        }
+
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+            ServedStream served = wire.served(stream);
+            if (served != null) {
+                served.onClosed();
+            }
+            connection.streamClosed();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.loop;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -7,6 +8,7 @@ import io.netty.util.internal.PlatformDependent;
  * with all its connections, so check here before any optional buffering.
  */
 public final class BufferRoom {
+
     /** The other half is reserved for I/O. */
     private static final long MAX_KEPT = PlatformDependent.maxDirectMemory() / 2;
 
@@ -15,5 +17,14 @@ public final class BufferRoom {
     /** Whether there is room for optional buffering. Costs one counter read. */
     public static boolean isLeft() {
         return PlatformDependent.usedDirectMemory() < MAX_KEPT;
+    }
+
+    /** Concatenates into a new buffer and releases both. Slices of the old one may still be in flight. */
+    public static ByteBuf join(ByteBuf before, ByteBuf more) {
+        ByteBuf both = before.alloc().buffer(before.readableBytes() + more.readableBytes());
+        both.writeBytes(before).writeBytes(more);
+        before.release();
+        more.release();
+        return both;
     }
 }

@@ -5,6 +5,8 @@ import io.weir.node.filter.EndpointPicker;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Recorder;
 import io.weir.node.state.Snapshots;
+import io.weir.protocol.http.value.HttpDate;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -98,5 +100,21 @@ public final class Loop {
         random ^= random << 25;
         random ^= random >>> 27;
         return random * 0x2545F4914F6CDD1DL;
+    }
+
+    /** The {@code Date} response header (RFC 9110 §6.6.1), formatted once per second. One per loop. */
+    public static final class DateLine {
+        private long second = -1;
+        private byte[] line = new byte[0];
+
+        /** The complete line with CRLF. Must not be modified. */
+        public byte[] line() {
+            long now = System.currentTimeMillis() / 1000;
+            if (now != second) {
+                second = now;
+                line = ("Date: " + HttpDate.format(now) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+            }
+            return line;
+        }
     }
 }

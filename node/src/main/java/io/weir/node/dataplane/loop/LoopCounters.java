@@ -2,8 +2,8 @@ package io.weir.node.dataplane.loop;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.LoopLoad;
 import io.weir.node.state.Observations.EndpointObservation;
+import io.weir.node.state.Observations.LoopLoad;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

@@ -5,13 +5,13 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.weir.node.dataplane.loop.Arrived;
-import io.weir.node.dataplane.tls.Alert;
+import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.tls.HelloHandler.Alert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.decide.tls.HelloReader;
-import io.weir.node.decide.tls.HelloReading;
-import io.weir.node.state.TcpEnd;
-import io.weir.node.state.TcpPlan;
+import io.weir.node.decide.tls.HelloReader.HelloReading;
+import io.weir.node.state.Snapshot.TcpPlan;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +98,7 @@ final class Introduction {
                 return;
             }
             ByteBuf before = held;
-            held = before == null ? in : Arrived.join(before, in);
+            held = before == null ? in : BufferRoom.join(before, in);
             HelloReading reading = HelloReader.read(ByteBufUtil.getBytes(held));
             if (reading instanceof HelloReading.Complete complete) {
                 done = true;

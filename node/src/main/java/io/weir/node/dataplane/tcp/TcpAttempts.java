@@ -1,24 +1,31 @@
 package io.weir.node.dataplane.tcp;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.weir.config.model.Retry;
+import io.weir.config.model.Upstream.ProxyProtocol;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.node.dataplane.exchange.AnnouncedPeer;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.dataplane.upstream.Handshakes;
+import io.weir.node.decide.proxy.ProxyHeader;
+import io.weir.node.decide.proxy.ProxyHeader.ProxyHeaderWriter;
 import io.weir.node.decide.retry.Retries;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.http.Method;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -237,6 +244,39 @@ final class TcpAttempts {
         }
         if (attempt != null) {
             attempt.abandon();
+        }
+    }
+
+    /** The PROXY header sent to an endpoint before anything else, including TLS. */
+    static final class BackendHeader {
+        private static final byte[] NONE = {};
+
+        private BackendHeader() {}
+
+        /** The header describing {@code client}; empty if the upstream does not use the PROXY protocol. */
+        static byte[] of(UpstreamPlan upstream, Channel client, String serverName) {
+            ProxyProtocol version = upstream.model().proxyProtocol().orElse(null);
+            if (version != null
+                    && AnnouncedPeer.client(client) instanceof InetSocketAddress from
+                    && AnnouncedPeer.server(client) instanceof InetSocketAddress to) {
+                ProxyHeader header = new ProxyHeader(
+                        from.getAddress().getAddress(),
+                        from.getPort(),
+                        to.getAddress().getAddress(),
+                        to.getPort());
+                return version == ProxyProtocol.V1
+                        ? ProxyHeaderWriter.line(header)
+                        : ProxyHeaderWriter.binary(header, serverName);
+            }
+            return NONE;
+        }
+
+        /** Writes the header on a new connection, before any handler sees it become active. */
+        static void send(byte[] header, Channel backend) {
+            ChannelHandlerContext first = backend.pipeline().firstContext();
+            if (header.length > 0 && first != null) {
+                first.writeAndFlush(Unpooled.wrappedBuffer(header), backend.voidPromise());
+            }
         }
     }
 }

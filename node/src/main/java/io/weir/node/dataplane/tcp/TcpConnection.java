@@ -8,18 +8,19 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.exchange.AnnouncedPeer;
 import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
-import io.weir.node.dataplane.exchange.OpenConnection;
-import io.weir.node.dataplane.loop.Arrived;
+import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
+import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
-import io.weir.node.dataplane.tls.Alert;
+import io.weir.node.dataplane.tcp.TcpAttempts.BackendHeader;
+import io.weir.node.dataplane.tls.HelloHandler.Alert;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.state.ConnectionRefusal;
 import io.weir.node.state.Freshness;
-import io.weir.node.state.TcpEnd;
-import io.weir.node.state.TcpMeter;
-import io.weir.node.state.TcpPlan;
-import io.weir.node.state.TlsHandshake;
+import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.Recorder.TcpMeter;
+import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Snapshot.TcpPlan;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -208,7 +209,7 @@ public final class TcpConnection implements OpenConnection {
     /** Handles bytes received before or after relaying. */
     void onBytes(TcpSide side, ByteBuf in) {
         if (side == client && (phase == Phase.START || phase == Phase.CONNECT)) {
-            pending = pending == null ? in : Arrived.join(pending, in);
+            pending = pending == null ? in : BufferRoom.join(pending, in);
         } else {
             in.release();
         }

@@ -14,7 +14,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.exchange.AnnouncedPeer;
-import io.weir.node.state.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import org.jspecify.annotations.Nullable;
 
 /** The client or endpoint side of a proxied TCP connection. Confined to its loop. */

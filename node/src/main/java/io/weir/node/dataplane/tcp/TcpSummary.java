@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.tcp;
 
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.TcpEnd;
 import io.weir.node.state.TcpRecord;
+import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;

@@ -1,17 +1,33 @@
 package io.weir.node.dataplane.tls;
 
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.OpenSslSessionTicketKey;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.Upstream;
-import io.weir.config.model.UpstreamProtocol;
-import io.weir.config.model.UpstreamTls;
-import io.weir.node.state.BackendTls;
+import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.config.model.Upstream.UpstreamTls;
+import io.weir.node.dataplane.tls.ClientTrust.TrustAnchors;
+import io.weir.node.dataplane.tls.TlsEngine.TlsLibrary;
+import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,6 +99,120 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
                     "upstream {}: the TLS files cannot be reloaded, the previous ones stay in use: {}",
                     upstream,
                     e.getMessage());
+        }
+    }
+
+    /**
+     * The client TLS context of one upstream. Rebuilt with an empty session cache when its trust or certificate changes, so
+     * that old sessions are not resumed. Thread-safe.
+     */
+    private static final class UpstreamContext {
+        private final UpstreamTls settings;
+        private final UpstreamProtocol protocol;
+        private final TlsPorts ports;
+        private final Map<String, Integer> endpoints = new HashMap<>();
+        private byte[] trustRead = new byte[0];
+        private @Nullable CertificateMaterial shown;
+        private volatile @Nullable SslContext context;
+
+        /** Unusable until the first {@link #refresh}. */
+        UpstreamContext(UpstreamTls settings, UpstreamProtocol protocol, TlsPorts ports) {
+            this.settings = settings;
+            this.protocol = protocol;
+            this.ports = ports;
+        }
+
+        UpstreamTls settings() {
+            return settings;
+        }
+
+        UpstreamProtocol protocol() {
+            return protocol;
+        }
+
+        /** A unique session cache key per endpoint, so that endpoints with the same name share no sessions. */
+        synchronized int sessions(String endpoint) {
+            Integer known = endpoints.putIfAbsent(endpoint, endpoints.size() + 1);
+            return known == null ? endpoints.size() : known;
+        }
+
+        /** Null while the client certificate is unavailable. */
+        @Nullable
+        SslContext current() {
+            return context;
+        }
+
+        /**
+         * Rebuilds the context if its inputs changed. Blocks. A failure changes nothing.
+         *
+         * @return whether the context changed
+         * @throws IOException if a file is unusable
+         */
+        @SuppressWarnings("ReferenceEquality") // a certificate that was replaced is another object
+        synchronized boolean refresh() throws IOException {
+            byte[] trust = settings.trust().isPresent()
+                    ? ports.secrets().read(settings.trust().get())
+                    : new byte[0];
+            CertificateMaterial own =
+                    settings.certificate().map(ports.certificates()::current).orElse(null);
+            if (context != null && Arrays.equals(trust, trustRead) && own == shown) {
+                return false;
+            }
+            boolean waits = settings.certificate().isPresent() && own == null;
+            SslContext next = waits ? null : build(trust, Optional.ofNullable(own));
+            boolean changed = context != next;
+            trustRead = trust;
+            shown = own;
+            context = next;
+            return changed;
+        }
+
+        private SslContext build(byte[] trust, Optional<CertificateMaterial> own) throws IOException {
+            SslContextBuilder builder = SslContextBuilder.forClient()
+                    // Contexts are few and engines long-lived, so the garbage collector frees them.
+                    .sslProvider(ports.engine() == TlsEngine.BORINGSSL ? SslProvider.OPENSSL : SslProvider.JDK)
+                    .protocols(TlsLibrary.protocols(settings.profile()))
+                    .ciphers(TlsLibrary.suites(settings.profile()), SupportedCipherSuiteFilter.INSTANCE)
+                    .applicationProtocolConfig(alpn(protocol))
+                    .endpointIdentificationAlgorithm(settings.verify() ? "HTTPS" : null);
+            if (!settings.verify()) {
+                builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            } else if (settings.trust().isPresent()) {
+                builder.trustManager(anchors(trust));
+            }
+            own.ifPresent(material -> builder.keyManager(material.key(), material.chain()));
+            try {
+                SslContext built = builder.build();
+                if (built.sessionContext() instanceof OpenSslSessionContext sessions) {
+                    // Enables TLS 1.2 session tickets; by default the library uses tickets only with TLS 1.3.
+                    sessions.setTicketKeys(new OpenSslSessionTicketKey[0]);
+                }
+                return built;
+            } catch (SSLException e) {
+                throw new IOException("cannot be used: " + e.getMessage(), e);
+            }
+        }
+
+        /** An endpoint without ALPN support is accepted and uses HTTP/1.1. */
+        private static ApplicationProtocolConfig alpn(UpstreamProtocol protocol) {
+            return new ApplicationProtocolConfig(
+                    ApplicationProtocolConfig.Protocol.ALPN,
+                    ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                    ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                    switch (protocol) {
+                        case HTTP_1_1 -> List.of(ApplicationProtocolNames.HTTP_1_1);
+                        case H2 -> List.of(ApplicationProtocolNames.HTTP_2);
+                        case AUTO -> List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
+                    });
+        }
+
+        private Iterable<java.security.cert.X509Certificate> anchors(byte[] trust) throws IOException {
+            try {
+                return TrustAnchors.parse(trust);
+            } catch (IOException e) {
+                throw new IOException(
+                        settings.trust().map(Object::toString).orElse("trust") + ": " + e.getMessage(), e);
+            }
         }
     }
 }

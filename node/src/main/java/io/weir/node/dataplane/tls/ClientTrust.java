@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.tls;
 
-import io.weir.config.model.ListenerTls;
+import io.weir.config.model.Listener.ListenerTls;
 import io.weir.node.state.Secrets;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
@@ -11,6 +11,7 @@ import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.cert.CRL;
 import java.security.cert.CRLException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
@@ -218,6 +219,32 @@ final class ClientTrust extends NobodyTrusted {
                     throw new CertificateException("its issuer's certificate revocation list is out of date");
                 }
             }
+        }
+    }
+
+    /** Parses trusted CA certificates from PEM. */
+    static final class TrustAnchors {
+        private TrustAnchors() {}
+
+        /**
+         * Parses trusted CA certificates.
+         *
+         * @throws IOException describing the error in the PEM text
+         */
+        static List<X509Certificate> parse(byte[] pem) throws IOException {
+            List<X509Certificate> anchors = new ArrayList<>();
+            try {
+                CertificateFactory factory = CertificateFactory.getInstance("X.509");
+                for (Certificate one : factory.generateCertificates(new ByteArrayInputStream(pem))) {
+                    anchors.add((X509Certificate) one);
+                }
+            } catch (CertificateException e) {
+                throw new IOException("is not a list of certificates in PEM form", e);
+            }
+            if (anchors.isEmpty()) {
+                throw new IOException("has no certificate in PEM form");
+            }
+            return anchors;
         }
     }
 }

@@ -7,11 +7,12 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
-import io.weir.node.dataplane.loop.Arrived;
+import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.tls.TlsPorts.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.decide.tls.HelloReader;
-import io.weir.node.decide.tls.HelloReading;
-import io.weir.node.state.TlsHandshake;
+import io.weir.node.decide.tls.HelloReader.HelloReading;
+import io.weir.node.state.Recorder.TlsHandshake;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +45,7 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         ByteBuf before = held;
-        held = before == null ? in : Arrived.join(before, in);
+        held = before == null ? in : BufferRoom.join(before, in);
         HelloReading reading = HelloReader.read(ByteBufUtil.getBytes(held));
         if (reading instanceof HelloReading.Complete complete) {
             choose(context, complete.hello());
@@ -118,6 +119,24 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
         if (held != null) {
             held.release();
             held = null;
+        }
+    }
+
+    /** A fatal alert for a hello rejected before any engine sees it (RFC 8446 §6). Sent unencrypted, as there are no keys yet. */
+    public enum Alert {
+        DECODE_ERROR(50),
+        UNRECOGNIZED_NAME(112),
+        NO_APPLICATION_PROTOCOL(120);
+
+        private final int number;
+
+        Alert(int number) {
+            this.number = number;
+        }
+
+        /** The alert as a TLS record. */
+        public byte[] bytes() {
+            return new byte[] {21, 3, 3, 0, 2, 2, (byte) number};
         }
     }
 }

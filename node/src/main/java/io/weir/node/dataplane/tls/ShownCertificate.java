@@ -9,9 +9,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.weir.node.decide.certificate.CertificateNames;
 import io.weir.node.decide.tls.CertificateTable;
-import io.weir.node.decide.tls.CoveredNames;
-import io.weir.node.decide.tls.KeyType;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.decide.tls.CertificateTable.CoveredNames;
+import io.weir.node.decide.tls.ClientHello.KeyType;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import java.lang.ref.Cleaner;
 
 /** A server certificate and its TLS context. Immutable; native memory is freed on garbage collection. */

@@ -3,20 +3,27 @@ package io.weir.node.dataplane.tls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.internal.tcnative.SSL;
 import io.netty.util.NetUtil;
 import io.weir.node.state.Recorder;
-import io.weir.node.state.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshake;
 import io.weir.policy.api.ClientTls;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** The TLS state of a client connection. Confined to its loop. */
@@ -197,6 +204,37 @@ public final class TlsConnection {
                 return ":" + Base64.getEncoder().encodeToString(certificate.getEncoded()) + ":";
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a received certificate cannot be encoded", e);
+            }
+        }
+    }
+
+    /** Reads handshake results from an engine. */
+    record EngineView(SSLEngine engine) {
+        /** Whether the session was resumed. */
+        boolean isResumed(long begunMillis) {
+            if (engine instanceof ReferenceCountedOpenSslEngine boring) {
+                return SSL.isSessionReused(boring.sslPointer());
+            }
+            return engine.getSession().getCreationTime() < begunMillis; // the JDK has no API for this
+        }
+
+        ClientTls client(String serverName) {
+            SSLSession session = engine.getSession();
+            return new ClientTls(session.getProtocol(), session.getCipherSuite(), serverName, chain(session));
+        }
+
+        private List<X509Certificate> chain(SSLSession session) {
+            if (!engine.getWantClientAuth() && !engine.getNeedClientAuth()) {
+                return List.of();
+            }
+            try {
+                List<X509Certificate> chain = new ArrayList<>();
+                for (Certificate one : session.getPeerCertificates()) {
+                    chain.add((X509Certificate) one);
+                }
+                return chain;
+            } catch (SSLPeerUnverifiedException none) {
+                return List.of();
             }
         }
     }

@@ -2,10 +2,10 @@ package io.weir.node.dataplane.tls;
 
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.weir.config.model.Listener;
-import io.weir.config.model.ListenerTls;
+import io.weir.config.model.Listener.ListenerTls;
 import io.weir.node.decide.tls.CertificateTable;
 import io.weir.node.decide.tls.ClientHello;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;

@@ -1,12 +1,18 @@
 package io.weir.node.dataplane.upstream;
 
 import io.netty.handler.ssl.SslContext;
-import io.weir.config.model.UpstreamProtocol;
+import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
+import io.weir.node.dataplane.upstream.UpstreamConnection.Opening;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
+import io.weir.node.dataplane.upstream.UpstreamPools.EndpointTerms;
+import io.weir.node.dataplane.upstream.WaitingLine.Wait;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
+import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -318,6 +324,64 @@ final class EndpointPool {
             } else {
                 connect(next);
             }
+        }
+    }
+
+    /** One loop's idle HTTP/1.1 connections to one endpoint. LIFO, so that surplus ones expire. Confined to its loop. */
+    private static final class IdleConnections {
+        private static final long CLOSING_NANOS = 2_000_000_000L;
+
+        private final LoopTimer timer;
+        private final ArrayDeque<UpstreamConnection> idle = new ArrayDeque<>();
+
+        IdleConnections(LoopTimer timer) {
+            this.timer = timer;
+        }
+
+        /** Null if none is still open. */
+        @Nullable
+        UpstreamConnection take() {
+            UpstreamConnection connection = idle.pollLast();
+            while (connection != null && !connection.isOpen()) {
+                connection = idle.pollLast();
+            }
+            if (connection != null) {
+                timer.clear(connection.idle());
+            }
+            return connection;
+        }
+
+        /** @param nanos the idle timeout */
+        void add(UpstreamConnection connection, long nanos) {
+            idle.addLast(connection);
+            timer.set(connection.idle(), System.nanoTime() + nanos);
+        }
+
+        void closeAll() {
+            UpstreamConnection old = take();
+            while (old != null) {
+                old.close();
+                old = take();
+            }
+        }
+
+        /** False: there is none. */
+        boolean closeOldest() {
+            UpstreamConnection oldest = idle.pollFirst();
+            if (oldest != null) {
+                oldest.close();
+            }
+            return oldest != null;
+        }
+
+        /** Limits the time a closing connection may take to flush. */
+        void closesSoon(UpstreamConnection connection) {
+            timer.set(connection.idle(), System.nanoTime() + CLOSING_NANOS);
+        }
+
+        void closed(UpstreamConnection connection) {
+            timer.remove(connection.idle());
+            idle.removeFirstOccurrence(connection);
         }
     }
 }

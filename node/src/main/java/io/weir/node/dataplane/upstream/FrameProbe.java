@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.weir.config.model.Health;
+import io.weir.config.model.Upstream.Health;
 import io.weir.protocol.grpc.GrpcFrames;
 import io.weir.protocol.grpc.GrpcHealth;
 import java.util.Optional;

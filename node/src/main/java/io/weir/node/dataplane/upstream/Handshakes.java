@@ -2,7 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Recorder;
-import io.weir.node.state.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshake;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.upstream;
 
+import io.weir.node.dataplane.upstream.WaitingLine.Wait;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.weir.node.dataplane.upstream.FrameBudget.CountedFrames;
 
 /**
  * The Netty HTTP/2 components of one {@link SharedConnection}.

@@ -1,8 +1,12 @@
 package io.weir.node.dataplane.upstream;
 
+import io.weir.config.model.Upstream.UpstreamLimits;
+import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -81,5 +85,60 @@ public final class UpstreamPools {
             bySlot[slot] = pool;
         }
         return pool;
+    }
+
+    /**
+     * Requests an upstream connection. Each request has a ticket, to distinguish late results from current ones. Called on
+     * the loop.
+     */
+    public interface ConnectionTaker {
+        /** False once that request has been abandoned. */
+        boolean wantsConnection(long ticket);
+
+        void onConnection(UpstreamStream stream);
+
+        /** Connecting failed and nothing was sent. Not called for abandoned requests. */
+        void onNoConnection(Failure failure);
+    }
+
+    /** A revision's precomputed connection settings for one endpoint. */
+    record EndpointTerms(
+            UpstreamPlan upstream,
+            EndpointPlan endpoint,
+            int mostConnections,
+            int mostWaiting,
+            int connectMillis,
+            long idleNanos) {
+
+        static EndpointTerms of(UpstreamPlan upstream, EndpointPlan endpoint) {
+            UpstreamLimits limits = upstream.model().limits();
+            long connectMillis = upstream.model().timeouts().connect().toMillis();
+            return new EndpointTerms(
+                    upstream,
+                    endpoint,
+                    limits.connections(),
+                    limits.pending(),
+                    (int) Math.min(connectMillis, Integer.MAX_VALUE),
+                    upstream.model().timeouts().idle().toNanos());
+        }
+
+        InetSocketAddress address() {
+            return endpoint.address();
+        }
+
+        UpstreamProtocol protocol() {
+            return endpoint.protocol();
+        }
+
+        /** Null for plaintext. */
+        @Nullable
+        EndpointTls tls() {
+            return (EndpointTls) endpoint.tls();
+        }
+
+        /** Whether address and protocol are unchanged. */
+        boolean isReachedAs(EndpointTerms before) {
+            return address().equals(before.address()) && protocol() == before.protocol();
+        }
     }
 }

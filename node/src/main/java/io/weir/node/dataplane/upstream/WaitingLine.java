@@ -1,5 +1,6 @@
 package io.weir.node.dataplane.upstream;
 
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -80,5 +81,18 @@ final class WaitingLine {
     /** Whether another loop is starving and should be given a slot. */
     boolean othersStarve() {
         return !starving && gate.someStarve();
+    }
+
+    /** One request for a connection. */
+    record Wait(ConnectionTaker taker, long ticket) {
+        boolean isWanted() {
+            return taker.wantsConnection(ticket);
+        }
+
+        void fail(Failure failure) {
+            if (isWanted()) {
+                taker.onNoConnection(failure);
+            }
+        }
     }
 }

@@ -1,10 +1,19 @@
 package io.weir.node.decide.auth;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.expression.Expression;
 import io.weir.config.model.AccessRule;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /** A compiled condition of an {@link AccessRule}. Immutable. */
 interface Access {
@@ -58,5 +67,241 @@ interface Access {
 
     private static Access[] each(List<AccessRule> rules) {
         return rules.stream().map(Access::of).toArray(Access[]::new);
+    }
+
+    /** All conditions must hold. An empty list denies. */
+    final class AllAccess implements Access {
+        private final Access[] items;
+
+        AllAccess(Access[] items) {
+            this.items = items;
+        }
+
+        @Override
+        public Truth ask(Subject subject) {
+            Truth truth = Truth.of(items.length > 0);
+            for (Access item : items) {
+                truth = truth.and(item.ask(subject));
+                if (truth == Truth.NO) {
+                    break;
+                }
+            }
+            return truth;
+        }
+
+        @Override
+        public Optional<Set<String>> scopes(Subject subject) {
+            Set<String> all = new LinkedHashSet<>();
+            for (Access item : items) {
+                Optional<Set<String>> scopes = item.scopes(subject);
+                if (scopes.isEmpty()) {
+                    return scopes;
+                }
+                all.addAll(scopes.get());
+            }
+            return items.length > 0 ? Optional.of(all) : Optional.empty();
+        }
+    }
+
+    /** At least one condition must hold. */
+    final class AnyAccess implements Access {
+        private final Access[] items;
+
+        AnyAccess(Access[] items) {
+            this.items = items;
+        }
+
+        @Override
+        public Truth ask(Subject subject) {
+            Truth truth = Truth.NO;
+            for (Access item : items) {
+                truth = truth.or(item.ask(subject));
+                if (truth == Truth.YES) {
+                    break;
+                }
+            }
+            return truth;
+        }
+
+        /** Picks the alternative that needs the fewest additional scopes. */
+        @Override
+        public Optional<Set<String>> scopes(Subject subject) {
+            Optional<Set<String>> best = Optional.empty();
+            long fewest = Long.MAX_VALUE;
+            for (Access item : items) {
+                Optional<Set<String>> scopes = item.scopes(subject);
+                if (scopes.isPresent()) {
+                    long missing = scopes.get().stream()
+                            .filter(scope -> !subject.hasScope(scope))
+                            .count();
+                    if (missing < fewest) {
+                        fewest = missing;
+                        best = scopes;
+                    }
+                }
+            }
+            return best;
+        }
+    }
+
+    /**
+     * Requires a client certificate that matches all configured patterns. Unknown if it is missing or its names are
+     * unreadable. The result is cached per certificate.
+     */
+    final class CertificateAccess implements Access {
+        private static final int MAX_REMEMBERED = 10_000;
+
+        private final @Nullable String san;
+        private final @Nullable String subject;
+        private final @Nullable String issuer;
+        private final Cache<X509Certificate, Truth> read =
+                Caffeine.newBuilder().weakKeys().maximumSize(MAX_REMEMBERED).build();
+
+        CertificateAccess(AccessRule.Certificate rule) {
+            san = rule.san().orElse(null);
+            subject = rule.subject().orElse(null);
+            issuer = rule.issuer().orElse(null);
+        }
+
+        @Override
+        public Truth ask(Subject caller) {
+            X509Certificate certificate = caller.certificate();
+            return certificate == null ? Truth.UNKNOWN : read.get(certificate, this::compare);
+        }
+
+        private Truth compare(X509Certificate certificate) {
+            return name(subject, certificate.getSubjectX500Principal())
+                    .and(name(issuer, certificate.getIssuerX500Principal()))
+                    .and(alternative(certificate));
+        }
+
+        private static Truth name(@Nullable String pattern, X500Principal name) {
+            return Truth.of(pattern == null || Glob.matches(pattern, name.getName()));
+        }
+
+        private Truth alternative(X509Certificate certificate) {
+            if (san == null) {
+                return Truth.YES;
+            }
+            Optional<List<String>> names = CertificateNames.alternatives(certificate);
+            if (names.isEmpty()) {
+                return Truth.UNKNOWN;
+            }
+            for (String name : names.get()) {
+                if (Glob.matches(san, name)) {
+                    return Truth.YES;
+                }
+            }
+            return Truth.NO;
+        }
+    }
+
+    /**
+     * Requires a claim, by name or nested path, to equal or contain the value. Numbers and booleans compare as text.
+     * Unknown if the claim is missing or not a simple value.
+     */
+    final class ClaimAccess implements Access {
+        private final String name;
+        private final String[] way;
+        private final String value;
+
+        ClaimAccess(AccessRule.Claim rule) {
+            name = rule.name();
+            way = rule.name().split("\\.", -1);
+            value = rule.value();
+        }
+
+        @Override
+        public Truth ask(Subject subject) {
+            Object claim = subject.claim(name);
+            return compare(claim == null && way.length > 1 ? atTheEnd(subject) : claim);
+        }
+
+        private @Nullable Object atTheEnd(Subject subject) {
+            Object found = subject.claim(way[0]);
+            for (int i = 1; i < way.length; i++) {
+                found = found instanceof Map<?, ?> map ? map.get(way[i]) : null;
+            }
+            return found;
+        }
+
+        private Truth compare(@Nullable Object claim) {
+            if (claim instanceof Collection<?> list) {
+                Truth truth = Truth.NO;
+                for (Object item : list) {
+                    truth = truth.or(compareItem(item));
+                }
+                return truth;
+            }
+            return compareItem(claim);
+        }
+
+        private Truth compareItem(@Nullable Object item) {
+            return isValue(item) ? Truth.of(value.equals(String.valueOf(item))) : Truth.UNKNOWN;
+        }
+
+        private static boolean isValue(@Nullable Object claim) {
+            return claim instanceof String || claim instanceof Number || claim instanceof Boolean;
+        }
+    }
+
+    /** Requires an expression to be true. */
+    final class ExpressionAccess implements Access {
+        private final Expression expression;
+
+        ExpressionAccess(Expression expression) {
+            this.expression = expression;
+        }
+
+        @Override
+        public Truth ask(Subject subject) {
+            Optional<Boolean> holds = expression.holds(subject);
+            return holds.isPresent() ? Truth.of(holds.get()) : Truth.UNKNOWN;
+        }
+    }
+
+    /** Requires one of the methods. GET also permits HEAD, as in routes (RFC 9110 §9.3.2). */
+    final class MethodAccess implements Access {
+        private final String[] methods;
+
+        MethodAccess(AccessRule.Method rule) {
+            List<String> names = new ArrayList<>(rule.names());
+            if (names.contains("GET")) {
+                names.add("HEAD");
+            }
+            methods = names.toArray(String[]::new);
+        }
+
+        @Override
+        public Truth ask(Subject subject) {
+            String method = subject.method();
+            for (String one : methods) {
+                if (one.equals(method)) {
+                    return Truth.YES;
+                }
+            }
+            return Truth.NO;
+        }
+    }
+
+    /** Requires a scope. */
+    final class ScopeAccess implements Access {
+        private final String scope;
+        private final Optional<Set<String>> itself;
+
+        ScopeAccess(String scope) {
+            this.scope = scope;
+            this.itself = Optional.of(Set.of(scope));
+        }
+
+        @Override
+        public Truth ask(Subject subject) {
+            return subject.isKnown() ? Truth.of(subject.hasScope(scope)) : Truth.UNKNOWN;
+        }
+
+        @Override
+        public Optional<Set<String>> scopes(Subject subject) {
+            return itself;
+        }
     }
 }

@@ -1,7 +1,15 @@
 package io.weir.node.decide.certificate;
 
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -81,5 +89,122 @@ public final class CertificateRules {
 
     private static String who(List<X509Certificate> chain, X509Certificate one) {
         return one.equals(chain.get(0)) ? "" : "its issuer \"" + one.getSubjectX500Principal() + "\" ";
+    }
+
+    /**
+     * Sorts a chain into TLS order (RFC 8446 §4.4.2): the leaf that matches the key, then each issuer in turn. Files are
+     * often misordered, and clients that do not sort chains would fail.
+     */
+    public static final class ChainOrder {
+        /**
+         * @param chain in order; incomplete if there is a problem
+         * @param problem empty if none
+         */
+        public record Arranged(List<X509Certificate> chain, String problem) {
+            public Arranged {
+                chain = List.copyOf(chain);
+            }
+        }
+
+        private ChainOrder() {}
+
+        /** @param given at least one, in any order, duplicates allowed */
+        public static Arranged arrange(List<X509Certificate> given, PrivateKey key) {
+            List<X509Certificate> left = new ArrayList<>(new LinkedHashSet<>(given));
+            List<X509Certificate> chain = new ArrayList<>();
+            X509Certificate first = left.get(0);
+            left.stream()
+                    .filter(one -> KeyMatch.isPair(key, one.getPublicKey()))
+                    .findFirst()
+                    .ifPresent(chain::add);
+            if (chain.isEmpty()) {
+                return new Arranged(
+                        List.of(first), "its key does not match the certificate of \"" + subject(first) + "\"");
+            }
+            left.remove(chain.get(0));
+            while (!left.isEmpty()) {
+                X509Certificate last = chain.get(chain.size() - 1);
+                X509Certificate issuer = left.stream()
+                        .filter(one -> isIssuer(one, last))
+                        .findFirst()
+                        .orElse(null);
+                if (issuer == null) {
+                    return new Arranged(chain, broken(last, left));
+                }
+                left.remove(issuer);
+                chain.add(issuer);
+            }
+            return new Arranged(chain, "");
+        }
+
+        private static boolean isIssuer(X509Certificate issuer, X509Certificate of) {
+            if (!issuer.getSubjectX500Principal().equals(of.getIssuerX500Principal())) {
+                return false;
+            }
+            try {
+                of.verify(issuer.getPublicKey());
+                return true;
+            } catch (GeneralSecurityException e) {
+                return false;
+            }
+        }
+
+        private static String broken(X509Certificate last, List<X509Certificate> left) {
+            return "its chain is broken: \"" + subject(last) + "\" is issued by \"" + last.getIssuerX500Principal()
+                    + "\", which is not \"" + subject(left.get(0)) + "\"";
+        }
+
+        private static String subject(X509Certificate one) {
+            return String.valueOf(one.getSubjectX500Principal());
+        }
+    }
+
+    /**
+     * A certificate's key algorithm and size.
+     *
+     * @param bits the modulus or field size; 0 for an unknown algorithm
+     */
+    public record KeyKind(String algorithm, int bits) {
+        private static final int MIN_RSA = 2048;
+        private static final int MIN_EC = 256;
+
+        public static KeyKind of(PublicKey key) {
+            if (key instanceof RSAPublicKey rsa) {
+                return new KeyKind("RSA", rsa.getModulus().bitLength());
+            }
+            if (key instanceof ECPublicKey ec) {
+                return new KeyKind("EC", ec.getParams().getCurve().getField().getFieldSize());
+            }
+            if (key instanceof EdECPublicKey ed && ed.getParams().getName().equals("Ed25519")) {
+                return new KeyKind("Ed25519", 256);
+            }
+            return new KeyKind(key.getAlgorithm(), 0);
+        }
+
+        /** Why the key is too weak, if it is. */
+        Optional<String> weakness() {
+            return switch (algorithm) {
+                case "RSA" -> less(MIN_RSA);
+                case "EC" -> less(MIN_EC);
+                case "Ed25519" -> Optional.empty();
+                default -> Optional.of(algorithm + " (expected RSA, EC or Ed25519)");
+            };
+        }
+
+        private Optional<String> less(int least) {
+            return bits < least
+                    ? Optional.of(algorithm + " of " + bits + " bits (expected " + least + " or more)")
+                    : Optional.empty();
+        }
+
+        /** E.g. {@code RSA 2048} or {@code EC P-256}. */
+        @Override
+        public String toString() {
+            return switch (algorithm) {
+                case "RSA" -> "RSA " + bits;
+                case "EC" -> "EC P-" + bits;
+                default -> algorithm;
+            };
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.weir.node.decide.certificate;
 
+import io.weir.node.decide.certificate.CertificateRules.KeyKind;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;

@@ -1,8 +1,13 @@
 package io.weir.node.decide.certificate;
 
+import io.weir.config.model.Certificate.Source.Acme;
+import io.weir.config.model.EnumWords;
+import io.weir.protocol.hash.Sha256;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * The replicated order state of one certificate. An attempt counts as failed from its start: if its node dies, the next
@@ -96,5 +101,61 @@ public record OrderCourse(
         Duration half = issued.lifetime().dividedBy(2);
         Duration rest = half.compareTo(MIN_REST) < 0 ? half : MIN_REST;
         return new OrderCourse(terms, wanted.result(), 0, since, false, now.plus(rest), "");
+    }
+
+    /** The status of an ACME certificate. */
+    public enum OrderPhase {
+        /** The first attempt is about to start. */
+        WAITING,
+        ORDERING,
+        /** Issued, and the last attempt succeeded. */
+        HELD,
+        /** The last attempt failed; an earlier certificate may exist. */
+        FAILED;
+
+        /** An attempt that takes longer has died with its node. */
+        private static final Duration MAX_DURATION = Duration.ofMinutes(20);
+
+        public static OrderPhase of(OrderCourse course, boolean held, Instant now) {
+            if (course.ordering() && now.isBefore(course.since().plus(MAX_DURATION))) {
+                return ORDERING;
+            }
+            if (course.failures() > 0) {
+                return FAILED;
+            }
+            return held ? HELD : WAITING;
+        }
+
+        /** The display name. */
+        public String word() {
+            return EnumWords.of(this);
+        }
+    }
+
+    /**
+     * Digests of an order's settings, stable across nodes and releases.
+     *
+     * @param all covers all settings; a change allows an immediate retry
+     * @param result covers those that affect the certificate; a change replaces it
+     */
+    public record OrderTerms(String all, String result) {
+        private static final int LENGTH = 32;
+
+        public static OrderTerms of(Acme acme) {
+            List<Object> result = List.of(acme.directory(), new TreeSet<>(acme.hosts()), acme.key());
+            return new OrderTerms(
+                    digest(List.of(result, acme.contact(), acme.challenge(), acme.trust(), acme.account())),
+                    digest(result));
+        }
+
+        /** The account id. Orders with the same directory, contact and external account share one. */
+        public static String account(Acme acme) {
+            return digest(
+                    List.of(acme.directory(), acme.contact(), acme.account().map(one -> one.keyId())));
+        }
+
+        private static String digest(List<Object> parts) {
+            return Sha256.hex(parts.toString()).substring(0, LENGTH);
+        }
     }
 }

@@ -18,4 +18,20 @@ public record EndpointView(
         ejections =
                 ejections.stream().sorted(Comparator.comparing(Ejection::node)).toList();
     }
+
+    /**
+     * A temporary ejection by a node that saw traffic fail.
+     *
+     * @param remainingNanos on the evaluating node's clock; 0 or less if expired
+     * @param reason human-readable, e.g. {@code 5 failures in a row}
+     */
+    public record Ejection(String node, long remainingNanos, String reason) {}
+
+    /**
+     * One node's probe result for one endpoint.
+     *
+     * @param node the node's name
+     * @param reason why it is down; empty otherwise
+     */
+    public record ProbeReport(String node, ProbeHistory.State state, String reason) {}
 }

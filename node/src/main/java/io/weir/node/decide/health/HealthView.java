@@ -1,8 +1,13 @@
 package io.weir.node.decide.health;
 
+import io.weir.node.decide.health.EndpointView.Ejection;
+import io.weir.node.decide.health.EndpointView.ProbeReport;
 import io.weir.protocol.cluster.HealthMessage.NodeHealth;
 import io.weir.protocol.cluster.HealthMessage.Report;
+import io.weir.protocol.hash.Rendezvous;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,5 +73,44 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
             case UP -> ProbeHistory.State.UP;
             case DOWN -> ProbeHistory.State.DOWN;
         };
+    }
+
+    /** A short hash of a node's health view, to check that nodes agree. */
+    public static final class ViewHash {
+        private ViewHash() {}
+
+        /**
+         * 16 hex digits, independent of map order. Excludes reasons, which may name different observers.
+         *
+         * @param verdicts by {@code upstream/endpoint}
+         */
+        public static String of(Map<String, Verdict> verdicts) {
+            long sum = 0;
+            for (Map.Entry<String, Verdict> entry : verdicts.entrySet()) {
+                Verdict verdict = entry.getValue();
+                int state = (verdict.usable() ? 1 : 0) | (verdict.draining() ? 2 : 0);
+                sum += Rendezvous.mix(Rendezvous.hash(entry.getKey()) + state);
+            }
+            return HexFormat.of().toHexDigits(sum);
+        }
+    }
+
+    /** Assigns each endpoint to its {@code k} highest-ranking live nodes, so that probe cost does not grow with the cluster. */
+    public static final class Probers {
+        private Probers() {}
+
+        /**
+         * Returns up to {@code k} probers, the same on all nodes with the same members.
+         *
+         * @param endpointKey {@code upstream/endpoint}
+         * @param members names of the live nodes, in any order
+         */
+        public static List<String> choose(String endpointKey, Collection<String> members, int k) {
+            long key = Rendezvous.hash(endpointKey);
+            List<String> distinct = members.stream().distinct().toList();
+            return Rendezvous.ranking(distinct, member -> Rendezvous.rank(Rendezvous.hash(member), key)).stream()
+                    .limit(k)
+                    .toList();
+        }
     }
 }

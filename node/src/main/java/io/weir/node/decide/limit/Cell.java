@@ -1,6 +1,9 @@
 package io.weir.node.decide.limit;
 
-import io.weir.node.decide.limit.OwnerWatch.Heard;
+import io.weir.node.decide.limit.BucketKey.Shares;
+import io.weir.node.decide.limit.Owners.OwnerWatch;
+import io.weir.node.decide.limit.Owners.OwnerWatch.Heard;
+import io.weir.node.decide.limit.Owners.Standing;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -186,5 +189,163 @@ public final class Cell {
 
     long denied() {
         return denied;
+    }
+
+    /**
+     * A node's right to admit a number of requests until a deadline on its own clock. Loops take tokens by compare-and-set,
+     * and the control side may drain it at any time. A token from {@link #take} stays valid whatever happens to the lease.
+     */
+    static final class Lease {
+        private static final VarHandle LEFT;
+        private static final VarHandle CALLED;
+
+        static {
+            try {
+                MethodHandles.Lookup lookup = MethodHandles.lookup();
+                LEFT = lookup.findVarHandle(Lease.class, "left", long.class);
+                CALLED = lookup.findVarHandle(Lease.class, "called", boolean.class);
+            } catch (ReflectiveOperationException e) {
+                throw new ExceptionInInitializerError(e);
+            }
+        }
+
+        static final long NONE = -1;
+
+        final long id;
+        final long tokens;
+        final long askSentNanos;
+        final long expiresNanos;
+
+        /** The bucket's unleased tokens at grant time. */
+        final long rest;
+
+        /** The renewal time: half the lifetime. */
+        final long askAfterNanos;
+
+        /** The renewal threshold: a quarter of the tokens. */
+        final long askBelow;
+
+        private volatile long left;
+        private volatile boolean called;
+
+        Lease(long id, long tokens, long askSentNanos, long lifeNanos, long rest) {
+            this.id = id;
+            this.tokens = tokens;
+            this.askSentNanos = askSentNanos;
+            this.rest = rest;
+            this.expiresNanos = askSentNanos + lifeNanos;
+            this.askAfterNanos = askSentNanos + lifeNanos / 2;
+            this.askBelow = tokens / 4;
+            this.left = tokens;
+        }
+
+        boolean isLive(long nowNanos) {
+            return nowNanos - expiresNanos < 0;
+        }
+
+        /** Takes a token and returns the remainder, or {@link #NONE}. */
+        long take() {
+            for (long seen = left; seen > 0; seen = left) {
+                if (LEFT.compareAndSet(this, seen, seen - 1)) {
+                    return seen - 1;
+                }
+            }
+            return NONE;
+        }
+
+        /** Ends the lease; returns what was left. */
+        long drain() {
+            return (long) LEFT.getAndSet(this, 0L);
+        }
+
+        /** The most that may still be taken. */
+        long left() {
+            return left;
+        }
+
+        /** True for only one caller, which must trigger renewal. */
+        boolean callOnce() {
+            return !called && CALLED.compareAndSet(this, false, true);
+        }
+    }
+
+    /**
+     * A node's recent demand and lease request state for one bucket. Control side only.
+     *
+     * <p>Demand is an arrival count that decays with time constant {@link #HORIZON_NANOS}: what a steady stream needs for
+     * that long.
+     */
+    static final class Demand {
+        static final long HORIZON_NANOS = 100_000_000;
+
+        /** Client requests waiting for a grant. */
+        long waiting;
+
+        /** A lease request is outstanding, last sent at {@link #askedNanos}. */
+        boolean asking;
+
+        long askedNanos;
+        /** When it was first sent. Resends keep this time, so that the owner grants only once. */
+        long firstAskedNanos;
+        /** Whether any lease request has been sent. */
+        boolean everAsked;
+        /** The earliest time at which the owner allows another request. */
+        long askAfterNanos;
+        /** The send time of the newest request that got a reply. */
+        long answeredNanos;
+        /** The id of the newest installed lease. */
+        long lastLease;
+        /** The lease last reported to the owner as ended. */
+        long toldOver;
+        /** The tokens returned from that lease. */
+        long toldRest;
+
+        /** The current lease's remainder at the last check. */
+        private long seenLeft;
+
+        private double faded;
+        private long fadedNanos;
+        private long arrivals;
+        private long deniedSeen;
+
+        Demand(long nowNanos) {
+            fadedNanos = nowNanos;
+            askedNanos = nowNanos;
+            firstAskedNanos = nowNanos;
+            askAfterNanos = nowNanos;
+            answeredNanos = nowNanos - 1;
+        }
+
+        /** Records that the current lease is down to {@code left} tokens. */
+        void spent(long left) {
+            arrivals += Math.max(0, seenLeft - left);
+            seenLeft = left;
+        }
+
+        /** The current lease is over, and {@code rest} of it was not used. */
+        void ended(long rest) {
+            spent(rest);
+            seenLeft = 0;
+        }
+
+        void installed(Lease lease) {
+            lastLease = lease.id;
+            seenLeft = lease.tokens;
+        }
+
+        /** @param deniedEver a monotonic total */
+        void denied(long deniedEver) {
+            arrivals += deniedEver - deniedSeen;
+            deniedSeen = deniedEver;
+        }
+
+        /** The estimated arrivals within {@link #HORIZON_NANOS}. */
+        long expected(long nowNanos) {
+            double passed = Math.max(0, nowNanos - fadedNanos);
+            faded = faded * Math.exp(-passed / HORIZON_NANOS) + arrivals;
+            fadedNanos = nowNanos;
+            arrivals = 0;
+            return (long) Math.ceil(faded);
+        }
     }
 }

@@ -1,12 +1,16 @@
 package io.weir.node.decide.limit;
 
+import io.weir.node.decide.limit.Cell.Demand;
+import io.weir.node.decide.limit.Cell.Lease;
 import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Held;
 import io.weir.node.decide.limit.LeaseMessage.Ping;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
 import io.weir.node.decide.limit.LeaseMessage.Return;
-import io.weir.node.decide.limit.OwnerWatch.Heard;
+import io.weir.node.decide.limit.Owners.OwnerWatch;
+import io.weir.node.decide.limit.Owners.OwnerWatch.Heard;
+import io.weir.node.decide.limit.Owners.Standing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package io.weir.node.decide.limit;
 
+import io.weir.node.decide.limit.MemberList.Majority;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.weir.node.decide.limit;
 
+import io.weir.node.decide.limit.BucketKey.Shares;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

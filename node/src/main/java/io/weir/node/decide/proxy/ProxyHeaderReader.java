@@ -162,4 +162,18 @@ public final class ProxyHeaderReader {
     private static int number(byte[] bytes, int at) {
         return (bytes[at] & 0xff) << 8 | bytes[at + 1] & 0xff;
     }
+
+    /** The result of parsing a header. */
+    public sealed interface ProxyReading {
+        /** @param length the header size in bytes; the rest is connection data */
+        record Complete(ProxyHeader header, int length) implements ProxyReading {}
+
+        /** Results without a header. */
+        enum Other implements ProxyReading {
+            /** More bytes are needed. */
+            MORE,
+            /** The header is missing or invalid. */
+            MALFORMED
+        }
+    }
 }

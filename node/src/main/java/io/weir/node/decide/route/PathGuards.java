@@ -1,6 +1,7 @@
 package io.weir.node.decide.route;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
+import io.weir.node.decide.route.RouteTable.RouteSpec;
 import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;

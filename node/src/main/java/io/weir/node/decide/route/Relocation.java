@@ -1,6 +1,6 @@
 package io.weir.node.decide.route;
 
-import io.weir.config.model.Rewrite;
+import io.weir.config.model.Route.Rewrite;
 import org.jspecify.annotations.Nullable;
 
 /** Reverses a route's path rewrite in response URLs, like nginx's proxy_redirect. Immutable. */

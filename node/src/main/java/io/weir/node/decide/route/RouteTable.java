@@ -1,6 +1,6 @@
 package io.weir.node.decide.route;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
 import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the most specific route of a request: by host ({@link HostTable}), then by path ({@link PathTree}), then by the
@@ -68,5 +69,23 @@ public final class RouteTable {
             names.add(path.substring(open + 2, path.indexOf('}', open)));
         }
         return List.copyOf(names);
+    }
+
+    /**
+     * One input of a {@link RouteTable}.
+     *
+     * @param route the non-negative match result; ignored if there are versions
+     * @param versions selects the route by requested version; null to always use {@code route}
+     */
+    public record RouteSpec(Match match, int route, @Nullable VersionChoice versions) {
+        public static RouteSpec of(Match match, int route) {
+            return new RouteSpec(match, route, null);
+        }
+    }
+
+    /** Selects among the routes that share a path. */
+    interface Choice {
+        /** The route, or {@link RouteTable#NONE}. Allowed methods are recorded in {@code captures}. */
+        int choose(RequestHead head, Captures captures);
     }
 }

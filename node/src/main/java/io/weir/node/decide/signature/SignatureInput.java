@@ -7,6 +7,7 @@ import io.weir.protocol.http.value.StructuredField.Item;
 import io.weir.protocol.http.value.StructuredField.Kind;
 import io.weir.protocol.http.value.StructuredField.Member;
 import io.weir.protocol.http.value.StructuredField.Rules;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -174,5 +175,74 @@ public record SignatureInput(
     @Override
     public String toString() {
         return "the signature " + label;
+    }
+
+    /** Builds the signature base (RFC 9421 §2.5). */
+    public static final class SignatureBase {
+        private SignatureBase() {}
+
+        /** The signature base (RFC 9421 §2.5); null if the request lacks a covered component. */
+        public static byte @Nullable [] of(SignatureInput input, SignedRequest request) {
+            StringBuilder base = new StringBuilder(512);
+            for (Component component : input.components()) {
+                String value = request.value(component);
+                if (value == null) {
+                    return null;
+                }
+                base.append(component.identifier()).append(": ").append(value).append('\n');
+            }
+            base.append("\"@signature-params\": ").append(input.parameters());
+            return base.toString().getBytes(StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    /**
+     * Coverage and time requirements for signatures.
+     *
+     * @param components required components; {@code content-digest} only with a body
+     * @param maxAgeSeconds since {@code created}
+     */
+    public record SignatureTerms(List<String> components, long maxAgeSeconds, long leewaySeconds, boolean needsNonce) {
+        /** The maximum validity window of a signature, in seconds. */
+        public long validitySeconds() {
+            return maxAgeSeconds + 2 * leewaySeconds;
+        }
+
+        /** Checks the requirements without verifying the signature. */
+        public boolean accept(SignatureInput input, SignedRequest request, long nowSeconds) {
+            return isTimely(input, nowSeconds)
+                    && !(needsNonce && input.nonce().isEmpty())
+                    && components.stream().allMatch(component -> isCovered(component, input, request));
+        }
+
+        private boolean isTimely(SignatureInput input, long nowSeconds) {
+            return input.created() >= 0
+                    && input.created() <= nowSeconds + leewaySeconds
+                    && nowSeconds <= input.created() + maxAgeSeconds + leewaySeconds
+                    && (input.expires() == SignatureInput.NEVER || nowSeconds < input.expires() + leewaySeconds);
+        }
+
+        /** Equivalent coverage counts: the whole target covers its parts, and all parts cover the whole. */
+        private static boolean isCovered(String component, SignatureInput input, SignedRequest request) {
+            if (input.covers(component)) {
+                return true;
+            }
+            return switch (component) {
+                case "content-digest" -> !request.hasBody();
+                case "@target-uri" ->
+                    input.covers("@authority")
+                            && isCovered("@path", input, request)
+                            && isCovered("@query", input, request);
+                case "@path" -> input.covers("@request-target") || input.covers("@target-uri");
+                case "@query" ->
+                    input.covers("@request-target")
+                            || input.covers("@target-uri")
+                            || !request.head().hasQuery();
+                case "@request-target" ->
+                    input.covers("@target-uri") || input.covers("@path") && isCovered("@query", input, request);
+                case "@authority", "@scheme" -> input.covers("@target-uri");
+                default -> false;
+            };
+        }
     }
 }

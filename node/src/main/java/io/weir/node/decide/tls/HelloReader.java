@@ -1,7 +1,8 @@
 package io.weir.node.decide.tls;
 
-import io.weir.node.decide.tls.HelloReading.Complete;
-import io.weir.node.decide.tls.HelloReading.Other;
+import io.weir.node.decide.tls.ClientHello.KeyType;
+import io.weir.node.decide.tls.HelloReader.HelloReading.Complete;
+import io.weir.node.decide.tls.HelloReader.HelloReading.Other;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -214,6 +215,20 @@ public final class HelloReader {
                 case ED25519 -> exact.contains(type) && ecdsaSuite;
                 default -> ecdsa && ecdsaSuite;
             };
+        }
+    }
+
+    /** The result of parsing a connection's first bytes. */
+    public sealed interface HelloReading {
+        record Complete(ClientHello hello) implements HelloReading {}
+
+        /** Results without a hello. */
+        enum Other implements HelloReading {
+            /** More bytes are needed. */
+            MORE,
+            NOT_TLS,
+            /** TLS, but not a valid hello. */
+            MALFORMED
         }
     }
 }

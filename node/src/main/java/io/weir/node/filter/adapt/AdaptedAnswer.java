@@ -1,10 +1,10 @@
 package io.weir.node.filter.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.adapt.AdaptationChain.NotAdaptable;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.adapt.Message;
-import io.weir.config.adapt.NotAdaptable;
-import io.weir.config.adapt.Operation;
+import io.weir.config.adapt.Message.Operation;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;

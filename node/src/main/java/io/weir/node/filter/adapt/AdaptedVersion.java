@@ -2,10 +2,10 @@ package io.weir.node.filter.adapt;
 
 import io.weir.config.adapt.AdaptationChain;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.model.Adaptation;
 import io.weir.config.model.Api;
+import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.ExampleFile;
-import io.weir.config.parse.Mistake;
+import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;

@@ -1,6 +1,7 @@
 package io.weir.node.filter.adapt;
 
 import io.weir.config.model.Api;
+import io.weir.node.filter.adapt.VersionNaming.MediaVersions;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;

@@ -1,6 +1,9 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.Stripping;
+import io.weir.node.filter.auth.Guesses.Guess;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.RequestHead;

@@ -1,18 +1,21 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Policy;
-import io.weir.config.model.Requirement;
+import io.weir.config.model.Policy.Requirement;
 import io.weir.node.decide.auth.Need;
 import io.weir.node.decide.auth.Need.Standing;
 import io.weir.node.filter.CompilerPorts;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
 import io.weir.node.filter.auth.Authenticator.Result;
+import io.weir.node.filter.auth.Authenticator.Stripping;
+import io.weir.node.filter.auth.IdentityFields.ForwardedFields;
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Tenure;
+import io.weir.policy.api.Identity.Tenure;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;

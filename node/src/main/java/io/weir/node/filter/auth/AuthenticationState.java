@@ -1,8 +1,9 @@
 package io.weir.node.filter.auth;
 
-import io.weir.config.model.Guessing;
+import io.weir.config.model.Policy.Guessing;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.state.Limiters;
+import io.weir.node.filter.auth.BasicAuthenticator.PasswordChecks;
+import io.weir.node.state.Limiter.Limiters;
 import io.weir.policy.api.BoundedWork;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,11 @@
 package io.weir.node.filter.auth;
 
+import io.weir.node.filter.CompilerPorts;
+import io.weir.node.filter.auth.Guesses.Guess;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
+import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
@@ -96,5 +99,38 @@ interface Authenticator {
     /** The {@code Accept-Signature} value of a 401 (RFC 9421 §5.1); empty for none. */
     default String wanted() {
         return "";
+    }
+
+    /** The dependencies of one policy's authenticators. */
+    record AuthenticatorParts(
+            Consumers consumers,
+            CompilerPorts ports,
+            AuthenticationState state,
+            Stripping stripping,
+            Guesses guesses) {}
+
+    /**
+     * Strips credentials according to the policy. Authenticators use this instead of the exchange's own methods.
+     *
+     * @param keeps whether the policy forwards verified credentials
+     */
+    record Stripping(boolean keeps) {
+        void field(FilterContext exchange, FieldName name) {
+            if (!keeps) {
+                exchange.request().removeClientHeader(name);
+            }
+        }
+
+        void parameter(FilterContext exchange, String name) {
+            if (!keeps) {
+                exchange.request().removeQueryParameter(name);
+            }
+        }
+
+        void cookie(FilterContext exchange, String name) {
+            if (!keeps) {
+                exchange.request().removeCookie(name);
+            }
+        }
     }
 }

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.node.decide.auth.CertificateNames;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.FilterContext;
 import java.security.cert.X509Certificate;
@@ -111,6 +112,30 @@ final class Authenticators {
         @Override
         public String challenge(boolean wrong) {
             return "ClientCertificate realm=\"weir\"";
+        }
+    }
+
+    /** Admits requests without a credential. {@link Examination} excludes those with an invalid one. */
+    static final class AnonymousAuthenticator implements Authenticator {
+        static final String METHOD = "anonymous";
+
+        private final Result result;
+
+        AnonymousAuthenticator(Credential.Anonymous anonymous, Consumers consumers) {
+            result = anonymous
+                    .consumer()
+                    .<Result>map(name -> new Result.Known(consumers.named(name, METHOD)))
+                    .orElse(Result.NOBODY);
+        }
+
+        @Override
+        public Result examine(FilterContext exchange, Later later) {
+            return result;
+        }
+
+        @Override
+        public String challenge(boolean wrong) {
+            return "";
         }
     }
 }

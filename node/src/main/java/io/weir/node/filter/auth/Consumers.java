@@ -6,7 +6,7 @@ import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Tenure;
+import io.weir.policy.api.Identity.Tenure;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;

@@ -2,6 +2,7 @@ package io.weir.node.filter.auth;
 
 import io.weir.node.decide.auth.Need;
 import io.weir.node.decide.auth.Need.Standing;
+import io.weir.node.filter.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;

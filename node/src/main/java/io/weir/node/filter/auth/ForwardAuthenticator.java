@@ -1,7 +1,9 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.filter.auth.token.TrustedCalls;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.Stripping;
+import io.weir.node.filter.auth.token.IdentityProviders.TrustedCalls;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;

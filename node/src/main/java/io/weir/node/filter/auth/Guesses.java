@@ -2,12 +2,12 @@ package io.weir.node.filter.auth;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.weir.config.model.Guessing;
 import io.weir.config.model.Policy;
+import io.weir.config.model.Policy.Guessing;
 import io.weir.config.model.RequestKey;
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiters;
+import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.Limiters;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.Problem;
@@ -269,4 +269,12 @@ final class Guesses {
             return "GuessKey";
         }
     }
+
+    /**
+     * A failed credential that may be a brute-force attempt.
+     *
+     * @param name the targeted user; empty if the credential has no name
+     * @param start its offset in the head's buffer
+     */
+    record Guess(String name, int start, int end) {}
 }

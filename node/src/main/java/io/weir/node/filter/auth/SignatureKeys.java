@@ -1,14 +1,15 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.model.SignatureKey;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
 import io.weir.node.filter.auth.signature.VerificationKey;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.Identity;
+import io.weir.policy.api.Identity.Tenure;
 import io.weir.policy.api.StagingException;
-import io.weir.policy.api.Tenure;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,9 @@
 package io.weir.node.filter.auth;
 
+import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
 import io.weir.node.filter.auth.Authenticator.Later;
 import io.weir.node.filter.auth.Authenticator.Result;
+import io.weir.node.filter.auth.Guesses.Guess;
 import io.weir.node.filter.auth.SignatureKeys.Candidates;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.BoundedWork;

@@ -1,11 +1,11 @@
 package io.weir.node.filter.auth;
 
-import io.weir.config.model.ClaimMapping;
+import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Tenure;
+import io.weir.policy.api.Identity.Tenure;
 import io.weir.policy.api.support.Claims;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;

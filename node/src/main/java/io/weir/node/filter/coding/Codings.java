@@ -1,13 +1,25 @@
 package io.weir.node.filter.coding;
 
+import com.aayushatharva.brotli4j.Brotli4jLoader;
+import com.aayushatharva.brotli4j.encoder.Encoder;
+import com.aayushatharva.brotli4j.encoder.EncoderJNI;
 import com.github.luben.zstd.EndDirective;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.util.Native;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.weir.config.model.ContentCoding;
+import io.weir.node.filter.coding.Decoding.BrotliDecompressor;
+import io.weir.node.filter.coding.Decoding.DeflateDecompressor;
+import io.weir.node.filter.coding.Decoding.ZstdDecompressor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.zip.CRC32;
+import java.util.zip.Deflater;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,6 +148,208 @@ final class Codings {
             if (!closed) {
                 closed = true;
                 context.close();
+            }
+        }
+    }
+
+    /** Brotli (RFC 7932). */
+    private static final class BrotliCompressor implements Compressor {
+        /** 256 KiB. A larger window would cost that much more memory per active response. */
+        private static final int WINDOW_BITS = 18;
+
+        private final EncoderJNI.Wrapper encoder;
+        private boolean closed;
+
+        BrotliCompressor(int level) {
+            try {
+                encoder = new EncoderJNI.Wrapper(PIECE, level, WINDOW_BITS, Encoder.Mode.TEXT);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Whether the native library is available. */
+        static boolean isAvailable() {
+            return Brotli4jLoader.isAvailable();
+        }
+
+        @Override
+        public void add(byte[] data, int from, int length, Consumer<byte[]> out) {
+            ByteBuffer in = encoder.getInputBuffer();
+            in.clear();
+            in.put(data, from, length);
+            push(EncoderJNI.Operation.PROCESS, length, out);
+        }
+
+        @Override
+        public void flush(Consumer<byte[]> out) {
+            push(EncoderJNI.Operation.FLUSH, 0, out);
+        }
+
+        @Override
+        public void finish(Consumer<byte[]> out) {
+            push(EncoderJNI.Operation.FINISH, 0, out);
+        }
+
+        private void push(EncoderJNI.Operation operation, int length, Consumer<byte[]> out) {
+            encoder.push(operation, length);
+            pull(out);
+            // Pending output blocks the operation.
+            while (encoder.isSuccess() && isUndone(operation)) {
+                encoder.push(operation, 0);
+                pull(out);
+            }
+            if (!encoder.isSuccess()) {
+                throw new IllegalStateException("brotli failed");
+            }
+        }
+
+        private boolean isUndone(EncoderJNI.Operation operation) {
+            return encoder.hasRemainingInput() || operation == EncoderJNI.Operation.FINISH && !encoder.isFinished();
+        }
+
+        private void pull(Consumer<byte[]> out) {
+            while (encoder.isSuccess() && encoder.hasMoreOutput()) {
+                ByteBuffer part = encoder.pull();
+                byte[] bytes = new byte[part.remaining()];
+                part.get(bytes);
+                out.accept(bytes);
+            }
+        }
+
+        @Override
+        public void close() {
+            if (!closed) {
+                closed = true;
+                encoder.destroy();
+            }
+        }
+    }
+
+    /** Writes one gzip member (RFC 1952). Deflaters are pooled per event loop and released with its thread. */
+    private static final class GzipCompressor implements Compressor {
+        private static final int MAX_IDLE = 8;
+        private static final int MAX_LEVEL = 9;
+        private static final byte[] HEAD = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, (byte) 0xff};
+        private static final FastThreadLocal<Idle> IDLE = new FastThreadLocal<>() {
+            @Override
+            protected Idle initialValue() {
+                return new Idle();
+            }
+
+            @Override
+            protected void onRemoval(Idle idle) {
+                idle.end();
+            }
+        };
+
+        private final int level;
+        private final Deflater deflater;
+        private final CRC32 sum = new CRC32();
+        private final byte[] scratch;
+        private final Idle idle;
+        private long count;
+        private boolean begun;
+        private boolean closed;
+
+        GzipCompressor(int level) {
+            this.level = level;
+            idle = IDLE.get();
+            deflater = idle.take(level);
+            scratch = idle.scratch;
+        }
+
+        /** The per-loop pool. */
+        private static final class Idle {
+            private final byte[] scratch = new byte[PIECE];
+            private final ArrayDeque<?>[] deflaters = new ArrayDeque<?>[MAX_LEVEL + 1];
+
+            @SuppressWarnings("unchecked")
+            private ArrayDeque<Deflater> of(int level) {
+                ArrayDeque<Deflater> known = (ArrayDeque<Deflater>) deflaters[level];
+                if (known == null) {
+                    known = new ArrayDeque<>();
+                    deflaters[level] = known;
+                }
+                return known;
+            }
+
+            Deflater take(int level) {
+                Deflater known = of(level).poll();
+                return known == null ? new Deflater(level, true) : known;
+            }
+
+            void give(int level, Deflater deflater) {
+                if (of(level).size() < MAX_IDLE) {
+                    deflater.reset();
+                    of(level).push(deflater);
+                } else {
+                    deflater.end();
+                }
+            }
+
+            void end() {
+                for (int level = 0; level < deflaters.length; level++) {
+                    of(level).forEach(Deflater::end);
+                    of(level).clear();
+                }
+            }
+        }
+
+        @Override
+        public void add(byte[] data, int from, int length, Consumer<byte[]> out) {
+            begin(out);
+            sum.update(data, from, length);
+            count += length;
+            deflater.setInput(data, from, length);
+            deflate(Deflater.NO_FLUSH, out);
+        }
+
+        @Override
+        public void flush(Consumer<byte[]> out) {
+            begin(out);
+            deflate(Deflater.SYNC_FLUSH, out);
+        }
+
+        @Override
+        public void finish(Consumer<byte[]> out) {
+            begin(out);
+            deflater.finish();
+            deflate(Deflater.NO_FLUSH, out);
+            byte[] tail = new byte[8];
+            little(tail, 0, sum.getValue());
+            little(tail, 4, count);
+            out.accept(tail);
+        }
+
+        private void begin(Consumer<byte[]> out) {
+            if (!begun) {
+                begun = true;
+                out.accept(HEAD.clone());
+            }
+        }
+
+        private void deflate(int flush, Consumer<byte[]> out) {
+            int length;
+            do {
+                length = deflater.deflate(scratch, 0, scratch.length, flush);
+                if (length > 0) {
+                    out.accept(Arrays.copyOf(scratch, length));
+                }
+            } while (length == scratch.length);
+        }
+
+        private static void little(byte[] to, int at, long value) {
+            for (int i = 0; i < 4; i++) {
+                to[at + i] = (byte) (value >> 8 * i);
+            }
+        }
+
+        @Override
+        public void close() {
+            if (!closed) {
+                closed = true;
+                idle.give(level, deflater);
             }
         }
     }

@@ -1,8 +1,21 @@
 package io.weir.node.filter.coding;
 
+import com.aayushatharva.brotli4j.decoder.DecoderJNI;
+import com.github.luben.zstd.ZstdDecompressCtx;
+import com.github.luben.zstd.ZstdException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.weir.config.model.ContentCoding;
+import io.weir.node.filter.coding.Decompressor.BadCoding;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes a body's content codings within limits. Output is pulled in chunks, so a decompression bomb expands only as
@@ -87,5 +100,228 @@ final class Decoding implements AutoCloseable {
     @Override
     public void close() {
         steps.forEach(Decompressor::close);
+    }
+
+    /** Brotli (RFC 7932): its window has 16 MiB at most. */
+    static final class BrotliDecompressor implements Decompressor {
+        private static final byte[] NOTHING = {};
+        private static final int INPUT = 8 * 1024;
+
+        private final DecoderJNI.Wrapper decoder;
+        private byte[] data = NOTHING;
+        private int position;
+        private boolean asked = true;
+        private boolean closed;
+
+        BrotliDecompressor() {
+            try {
+                decoder = new DecoderJNI.Wrapper(INPUT);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void give(byte[] more) {
+            data = more;
+            position = 0;
+        }
+
+        @Override
+        public byte[] next() throws BadCoding {
+            while (true) {
+                if (decoder.hasOutput()) {
+                    ByteBuffer part = decoder.pull(PIECE);
+                    byte[] piece = new byte[part.remaining()];
+                    part.get(piece);
+                    asked = false;
+                    return piece;
+                }
+                switch (decoder.getStatus()) {
+                    case ERROR -> throw new BadCoding("is not valid brotli");
+                    case DONE -> {
+                        if (position < data.length) {
+                            throw new BadCoding("has trailing data");
+                        }
+                        return NOTHING;
+                    }
+                    case NEEDS_MORE_OUTPUT, OK -> decoder.push(0);
+                    case NEEDS_MORE_INPUT -> {
+                        if (asked && position == data.length) {
+                            return NOTHING;
+                        }
+                        push();
+                    }
+                }
+            }
+        }
+
+        /** May push no input: after its output is pulled, the decoder requests input even if it could continue. */
+        private void push() {
+            asked = true;
+            int length = Math.min(INPUT, data.length - position);
+            ByteBuffer in = decoder.getInputBuffer();
+            in.clear();
+            in.put(data, position, length);
+            position += length;
+            decoder.push(length);
+        }
+
+        @Override
+        public boolean isComplete() {
+            return decoder.getStatus() == DecoderJNI.Status.DONE && position == data.length;
+        }
+
+        @Override
+        public void close() {
+            if (!closed) {
+                closed = true;
+                decoder.destroy();
+            }
+        }
+    }
+
+    /** {@code deflate}: the zlib format (RFC 1950), or raw deflate (RFC 1951), which many clients send instead. */
+    static final class DeflateDecompressor implements Decompressor {
+        private static final byte[] NOTHING = {};
+
+        private final byte[] scratch = new byte[PIECE];
+        private byte[] data = NOTHING;
+        private @Nullable Inflater inflater;
+
+        @Override
+        public void give(byte[] more) {
+            byte[] all = more;
+            if (data.length > 0) { // one byte was not enough to detect the format
+                all = Arrays.copyOf(data, data.length + more.length);
+                System.arraycopy(more, 0, all, data.length, more.length);
+            }
+            data = all;
+            Inflater known = inflater;
+            if (known == null && all.length > 1) {
+                known = new Inflater(!isZlib(all));
+                inflater = known;
+            }
+            if (known != null) {
+                known.setInput(all);
+                data = NOTHING;
+            }
+        }
+
+        /** RFC 1950 §2.2. */
+        private static boolean isZlib(byte[] head) {
+            return (head[0] & 0x0f) == 8 && ((head[0] & 0xff) << 8 | head[1] & 0xff) % 31 == 0;
+        }
+
+        @Override
+        public byte[] next() throws BadCoding {
+            Inflater known = inflater;
+            if (known == null) {
+                return NOTHING;
+            }
+            try {
+                int length = known.inflate(scratch);
+                if (known.finished() && known.getRemaining() > 0) {
+                    throw new BadCoding("has trailing data");
+                }
+                if (known.needsDictionary()) {
+                    throw new BadCoding("needs a dictionary");
+                }
+                return length == 0 ? NOTHING : Arrays.copyOf(scratch, length);
+            } catch (DataFormatException e) {
+                throw new BadCoding("is not valid deflate: " + e.getMessage());
+            }
+        }
+
+        @Override
+        public boolean isComplete() {
+            Inflater known = inflater;
+            return known != null && known.finished();
+        }
+
+        @Override
+        public void close() {
+            Inflater known = inflater;
+            if (known != null) {
+                known.end();
+            }
+        }
+    }
+
+    /** Decodes concatenated Zstandard frames (RFC 8878). */
+    static final class ZstdDecompressor implements Decompressor {
+        private static final byte[] NOTHING = {};
+        private static final int INPUT = 8 * 1024;
+
+        /** 8 MiB, the maximum window of RFC 9659. */
+        private static final int WINDOW_BITS = 23;
+
+        private final ZstdDecompressCtx context = new ZstdDecompressCtx();
+        private final ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(INPUT + PIECE);
+        private final ByteBuffer in = memory.nioBuffer(0, INPUT).slice();
+        private final ByteBuffer out = memory.nioBuffer(INPUT, PIECE).slice();
+        private byte[] data = NOTHING;
+        private int position;
+        private boolean betweenFrames;
+        private boolean more;
+        private boolean closed;
+
+        ZstdDecompressor() {
+            context.setLongMax(WINDOW_BITS);
+            in.limit(0);
+        }
+
+        @Override
+        public void give(byte[] bytes) {
+            data = bytes;
+            position = 0;
+        }
+
+        @Override
+        public byte[] next() throws BadCoding {
+            while (true) {
+                if (!in.hasRemaining() && position < data.length) {
+                    int length = Math.min(INPUT, data.length - position);
+                    in.clear();
+                    in.put(data, position, length).flip();
+                    position += length;
+                }
+                if (!in.hasRemaining() && !more) {
+                    return NOTHING;
+                }
+                byte[] piece = decode();
+                if (piece.length > 0) {
+                    return piece;
+                }
+            }
+        }
+
+        private byte[] decode() throws BadCoding {
+            try {
+                out.clear();
+                betweenFrames = context.decompressDirectByteBufferStream(out, in);
+                more = !betweenFrames && !out.hasRemaining(); // output is still pending
+                out.flip();
+                byte[] piece = new byte[out.remaining()];
+                out.get(piece);
+                return piece;
+            } catch (ZstdException e) {
+                throw new BadCoding("is not valid zstd: " + e.getMessage());
+            }
+        }
+
+        @Override
+        public boolean isComplete() {
+            return betweenFrames && !in.hasRemaining() && position == data.length;
+        }
+
+        @Override
+        public void close() {
+            if (!closed) {
+                closed = true;
+                context.close();
+                memory.release();
+            }
+        }
     }
 }

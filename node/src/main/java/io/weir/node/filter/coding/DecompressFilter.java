@@ -2,6 +2,7 @@ package io.weir.node.filter.coding;
 
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.ContentCoding;
+import io.weir.node.filter.coding.Decompressor.BadCoding;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestTranslation;

@@ -16,4 +16,14 @@ interface Decompressor extends AutoCloseable {
 
     @Override
     void close();
+
+    /** The body is not valid in its declared content coding. */
+    final class BadCoding extends Exception {
+        private static final long serialVersionUID = 1;
+
+        /** @param what completes a sentence that starts with "the body" */
+        BadCoding(String what) {
+            super(what);
+        }
+    }
 }

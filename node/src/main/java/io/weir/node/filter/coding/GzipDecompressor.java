@@ -1,5 +1,6 @@
 package io.weir.node.filter.coding;
 
+import io.weir.node.filter.coding.Decompressor.BadCoding;
 import java.util.Arrays;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;

@@ -1,6 +1,7 @@
 package io.weir.node.filter.coding;
 
 import io.weir.config.model.ContentCoding;
+import io.weir.node.filter.coding.Decompressor.BadCoding;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;

@@ -2,7 +2,7 @@ package io.weir.node.filter.protect;
 
 import io.weir.config.model.Protection;
 import io.weir.node.decide.protect.AddressSet;
-import io.weir.node.decide.protect.Network;
+import io.weir.node.decide.protect.AddressSet.Network;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;

@@ -1,8 +1,8 @@
 package io.weir.node.filter.protect;
 
+import io.weir.config.model.BrowserPolicy.SecurityField;
 import io.weir.config.model.BrowserPolicy.SecurityHeaders;
 import io.weir.config.model.FieldEdits;
-import io.weir.config.model.SecurityField;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,10 +2,11 @@ package io.weir.node.filter.rewrite;
 
 import io.weir.config.model.RewritePolicy.AnswerEdits;
 import io.weir.config.model.RewritePolicy.Statuses;
+import io.weir.node.filter.rewrite.RewriteFilter.FieldRewrites;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.FilledTemplate;
-import io.weir.policy.api.support.UnfitValue;
+import io.weir.policy.api.support.FilledTemplate.UnfitValue;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.weir.node.control.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.control.access.ClusterTokens.NodeTokens;
+import io.weir.node.control.access.ClusterTokens.TokenText;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AdminTokens.Issued;

@@ -3,10 +3,10 @@ package io.weir.node.control.acme;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.node.decide.certificate.KeyKind;
-import io.weir.node.decide.certificate.OrderPhase;
+import io.weir.node.decide.certificate.CertificateRules.KeyKind;
+import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
 import io.weir.node.state.CertificateDesk;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.TestGateway;

@@ -12,7 +12,7 @@ import io.weir.node.control.secret.Vault;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsPorts;
 import io.weir.node.state.CertificateDesk;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Pebble;
 import io.weir.node.testkit.Secret;

@@ -4,6 +4,7 @@ import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.DocumentReader;
 import io.weir.node.control.acme.OrderRun.Outcome;
 import io.weir.node.control.acme.Orderer.OrderCommand;
+import io.weir.node.control.acme.Orderer.OrderPorts;
 import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.secret.LocalSecrets;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.state.PurgeDesk.Purged;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;

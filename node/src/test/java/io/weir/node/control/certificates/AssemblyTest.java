@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.weir.node.decide.certificate.KeyKind;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.decide.certificate.CertificateRules.KeyKind;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;
 import java.nio.charset.StandardCharsets;

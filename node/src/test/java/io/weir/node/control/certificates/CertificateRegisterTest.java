@@ -9,7 +9,7 @@ import io.weir.node.control.secret.ClusterVault;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.CertificateDesk.Outcome;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.NoChallenges;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.weir.node.control.shared.Reach;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Secret;

@@ -2,6 +2,7 @@ package io.weir.node.control.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.control.config.ConfigAgent.HeldDocuments;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;

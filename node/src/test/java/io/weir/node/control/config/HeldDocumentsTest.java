@@ -2,6 +2,7 @@ package io.weir.node.control.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.control.config.ConfigAgent.HeldDocuments;
 import io.weir.protocol.cluster.ConfigAgentMessage.Chunk;
 import io.weir.protocol.cluster.ConfigAgentMessage.Fetch;
 import java.nio.charset.StandardCharsets;

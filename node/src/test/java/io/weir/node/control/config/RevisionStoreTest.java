@@ -3,6 +3,7 @@ package io.weir.node.control.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.node.control.config.RevisionStore.History;
 import io.weir.protocol.cluster.ConfigMark;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,20 +2,20 @@ package io.weir.node.control.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Balance;
 import io.weir.config.model.Endpoint;
 import io.weir.config.model.GatewayDocument;
-import io.weir.config.model.Health;
 import io.weir.config.model.HostPort;
-import io.weir.config.model.Retry;
 import io.weir.config.model.Upstream;
-import io.weir.config.model.UpstreamLimits;
-import io.weir.config.model.UpstreamProtocol;
-import io.weir.config.model.UpstreamTimeouts;
+import io.weir.config.model.Upstream.Balance;
+import io.weir.config.model.Upstream.Health;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.config.model.Upstream.UpstreamLimits;
+import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Observations;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Routing;

@@ -3,9 +3,9 @@ package io.weir.node.control.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.health.Drain;
-import io.weir.node.decide.health.Reason;
-import io.weir.node.decide.health.Reason.Kind;
 import io.weir.node.decide.health.Verdict;
+import io.weir.node.decide.health.Verdict.Reason;
+import io.weir.node.decide.health.Verdict.Reason.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

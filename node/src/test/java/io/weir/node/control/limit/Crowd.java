@@ -1,8 +1,8 @@
 package io.weir.node.control.limit;
 
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
+import io.weir.node.state.Limiter.LimitAnswer;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import java.nio.charset.StandardCharsets;

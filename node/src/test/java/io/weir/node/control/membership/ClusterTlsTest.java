@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.Profile;
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Profile;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
 import io.weir.node.app.cert.CertFolder;
 import io.weir.node.app.cert.CertFolder.Leaf;

@@ -3,6 +3,7 @@ package io.weir.node.control.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.HostPort;
+import io.weir.node.control.membership.SeedForming.Forming;
 import io.weir.node.control.membership.SeedForming.Vote;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.Profile;
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Profile;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.control.limit.ClusterLimits;
 import io.weir.node.state.ClusterView;
-import io.weir.node.state.LimitAnswer;
 import io.weir.node.state.Limiter;
+import io.weir.node.state.Limiter.LimitAnswer;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.control.shared.Reach;
+import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Secret;

@@ -2,9 +2,9 @@ package io.weir.node.control.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.session.SessionKey;
+import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Logged;
 import io.weir.policy.api.testkit.Await;

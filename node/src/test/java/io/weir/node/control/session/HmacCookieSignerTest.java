@@ -2,6 +2,7 @@ package io.weir.node.control.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.control.session.HmacCookieSigner.CookieKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,5 +1,6 @@
 package io.weir.node.control.shared;
 
+import io.weir.node.control.shared.SharedEntries.EntryShards;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.TrafficDesk.NodeTraffic;
 import io.weir.node.state.TrafficDesk.Traffic;
-import io.weir.node.state.VersionCallers;
+import io.weir.node.state.TrafficDesk.VersionCallers;
 import io.weir.node.testkit.InProcessCluster;
 import java.nio.file.Path;
 import java.time.Instant;

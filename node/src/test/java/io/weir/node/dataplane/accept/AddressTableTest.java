@@ -2,6 +2,7 @@ package io.weir.node.dataplane.accept;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.dataplane.accept.AddressTable.Visitor;
 import io.weir.node.decide.protect.Pace;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

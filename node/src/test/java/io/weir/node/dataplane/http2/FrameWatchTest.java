@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.weir.node.dataplane.http2.Calm.FrameWatch;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.FramePeer;

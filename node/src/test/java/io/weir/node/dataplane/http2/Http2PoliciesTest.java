@@ -2,7 +2,7 @@ package io.weir.node.dataplane.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.formation.Transport;
+import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Documents;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weir.node.control.certificates.MadeByHand;
-import io.weir.node.state.CertificateMaterial;
+import io.weir.node.state.Certificates.CertificateMaterial;
+import io.weir.node.state.Recorder.TlsHandshake;
 import io.weir.node.state.TicketKeys;
-import io.weir.node.state.TlsHandshake;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.OpensslClient;

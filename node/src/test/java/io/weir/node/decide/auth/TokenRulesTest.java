@@ -2,8 +2,9 @@ package io.weir.node.decide.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.auth.TokenVerdict.Bad;
-import io.weir.node.decide.auth.TokenVerdict.Good;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict.Bad;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict.Good;
 import io.weir.policy.api.support.Claims;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.weir.node.decide.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
+import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.DocumentReader;
+import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

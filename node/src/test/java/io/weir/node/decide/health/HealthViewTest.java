@@ -2,6 +2,8 @@ package io.weir.node.decide.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.health.HealthView.ViewHash;
+import io.weir.node.decide.health.Verdict.Reason;
 import io.weir.protocol.cluster.HealthMessage.NodeHealth;
 import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;

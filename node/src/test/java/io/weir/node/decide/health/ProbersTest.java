@@ -2,6 +2,7 @@ package io.weir.node.decide.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.health.HealthView.Probers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,6 +2,10 @@ package io.weir.node.decide.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.health.EndpointView.Ejection;
+import io.weir.node.decide.health.EndpointView.ProbeReport;
+import io.weir.node.decide.health.HealthView.Probers;
+import io.weir.node.decide.health.Verdict.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -2,6 +2,7 @@ package io.weir.node.decide.protect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.protect.AddressSet.Network;
 import io.weir.node.testkit.Allocations;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.weir.node.decide.protect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.protect.AddressSet.Network;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;

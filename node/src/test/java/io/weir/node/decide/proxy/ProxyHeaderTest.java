@@ -2,6 +2,8 @@ package io.weir.node.decide.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.proxy.ProxyHeader.ProxyHeaderWriter;
+import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyReading;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;

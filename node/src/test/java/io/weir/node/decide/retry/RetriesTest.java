@@ -2,8 +2,9 @@ package io.weir.node.decide.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Retry;
-import io.weir.config.model.Retry.Condition;
+import io.weir.config.model.Upstream.Retry;
+import io.weir.config.model.Upstream.Retry.Condition;
+import io.weir.node.decide.retry.Retries.RetryDecision;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import java.util.EnumSet;

@@ -2,8 +2,9 @@ package io.weir.node.decide.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
 import io.weir.node.decide.route.PathTree.Leaf;
+import io.weir.node.decide.route.RouteTable.RouteSpec;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.parse.DocumentReader;
 import io.weir.node.decide.route.SpellingWorld.Habit;
 import io.weir.node.filter.SnapshotCompiler;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Routing;
 import io.weir.node.testkit.AnyWire;

@@ -1,6 +1,6 @@
 package io.weir.node.decide.route;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,7 +2,8 @@ package io.weir.node.decide.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
+import io.weir.node.decide.route.RouteTable.RouteSpec;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;
 import java.util.ArrayList;

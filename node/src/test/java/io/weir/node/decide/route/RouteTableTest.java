@@ -3,7 +3,7 @@ package io.weir.node.decide.route;
 import static io.weir.node.decide.route.Routes.match;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.Method;

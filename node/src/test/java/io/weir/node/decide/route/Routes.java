@@ -1,6 +1,7 @@
 package io.weir.node.decide.route;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
+import io.weir.node.decide.route.RouteTable.RouteSpec;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.RouteMatch;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.weir.node.decide.route;
 
-import io.weir.config.model.Match;
+import io.weir.config.model.Route.Match;
 import io.weir.node.testkit.Hashes;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.weir.node.decide.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.session.SessionTable.Held;
+import io.weir.node.decide.session.SessionTable.SessionKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;

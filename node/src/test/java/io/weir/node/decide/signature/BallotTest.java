@@ -2,7 +2,8 @@ package io.weir.node.decide.signature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.signature.Ballot.Result;
+import io.weir.node.decide.signature.SeenMarks.Ballot;
+import io.weir.node.decide.signature.SeenMarks.Ballot.Result;
 import io.weir.node.decide.signature.SeenMarks.Vote;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,6 +2,7 @@ package io.weir.node.decide.signature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.signature.SignatureInput.SignatureBase;
 import io.weir.node.testkit.TestHead;
 import io.weir.node.testkit.WireMessage;
 import io.weir.protocol.http.ParsedRequest;

@@ -3,6 +3,8 @@ package io.weir.node.decide.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.tls.CertificateTable.CoveredNames;
+import io.weir.node.decide.tls.ClientHello.KeyType;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.weir.node.decide.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.tls.CertificateTable.CoveredNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.Set;

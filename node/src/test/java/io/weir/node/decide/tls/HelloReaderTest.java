@@ -2,8 +2,9 @@ package io.weir.node.decide.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.tls.HelloReading.Complete;
-import io.weir.node.decide.tls.HelloReading.Other;
+import io.weir.node.decide.tls.ClientHello.KeyType;
+import io.weir.node.decide.tls.HelloReader.HelloReading.Complete;
+import io.weir.node.decide.tls.HelloReader.HelloReading.Other;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.expression.Expression;
 import io.weir.config.expression.Variables;
 import io.weir.node.decide.auth.Truth;
+import io.weir.node.filter.auth.AuthorizeFilter.RequestSubject;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestHead;

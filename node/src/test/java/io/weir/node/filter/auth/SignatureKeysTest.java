@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.model.SignatureKey;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.filter.auth.Authenticator.Stripping;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.RequestSigner;

@@ -1,16 +1,16 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Consumer;
+import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Requirement;
+import io.weir.config.model.Policy.Requirement;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.model.SignatureKey;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
-import io.weir.node.state.EndpointStatuses;
-import io.weir.node.state.Limiters;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
+import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.RequestSigner;

@@ -1,6 +1,8 @@
 package io.weir.node.filter.coding;
 
 import com.github.luben.zstd.ZstdInputStream;
+import io.weir.node.filter.coding.Decoding.BrotliDecompressor;
+import io.weir.node.filter.coding.Decompressor.BadCoding;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

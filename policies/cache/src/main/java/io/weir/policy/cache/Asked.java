@@ -1,6 +1,8 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.cache.PeerWords.PeerAsk;
+import io.weir.policy.cache.PurgeLog.Place;
 import io.weir.policy.cache.decide.ByteRanges;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.Storability;

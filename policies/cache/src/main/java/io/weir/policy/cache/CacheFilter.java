@@ -2,6 +2,9 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.cache.Fetch.HeadFetch;
+import io.weir.policy.cache.InvalidationFilter.Invalidation;
+import io.weir.policy.cache.StoredAnswers.CacheStatus;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;

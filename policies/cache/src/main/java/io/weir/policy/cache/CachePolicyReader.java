@@ -1,8 +1,8 @@
 package io.weir.policy.cache;
 
-import io.weir.config.model.Variable;
+import io.weir.config.model.Template.Variable;
 import io.weir.config.parse.Fields;
-import io.weir.config.parse.Numbers;
+import io.weir.config.parse.Fields.Numbers;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Units;

@@ -1,22 +1,30 @@
 package io.weir.policy.cache;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Policy;
 import io.weir.policy.api.Caches;
+import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.cache.PurgeLog.Place;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -231,5 +239,91 @@ public final class CacheStores implements Caches {
     @Override
     public List<Caches.Figures> figures() {
         return named().stream().map(CacheStore::figures).toList();
+    }
+
+    /**
+     * The authorities under which a host's responses are stored. Listeners on different ports and schemes serve the same
+     * resources, so invalidation must cover all of them. Thread-safe.
+     */
+    static final class Authorities {
+        private static final int MAX_HOSTS = 10_000;
+
+        /** Bounded, because clients can send any port. */
+        private static final int MAX_OF_HOST = 16;
+
+        private final Cache<String, Set<String>> byHost = Caffeine.newBuilder()
+                .maximumSize(MAX_HOSTS)
+                .executor(Runnable::run)
+                .build();
+
+        /** Records an authority that has entries. */
+        void add(String authority) {
+            String host = Place.withoutPort(authority);
+            Set<String> known = byHost.getIfPresent(host);
+            if (known == null || !known.contains(authority)) {
+                byHost.asMap().merge(host, Set.of(authority), Authorities::joined);
+            }
+        }
+
+        private static Set<String> joined(Set<String> known, Set<String> more) {
+            Set<String> all = new LinkedHashSet<>(known);
+            all.addAll(more);
+            return all.size() > MAX_OF_HOST ? known : Set.copyOf(all);
+        }
+
+        /** All known authorities of the host, including {@code authority}. */
+        Set<String> of(String authority) {
+            Set<String> known = byHost.getIfPresent(Place.withoutPort(authority));
+            return known == null ? Set.of(authority) : joined(Set.of(authority), known);
+        }
+    }
+
+    /** The peer caches, with a backoff for unresponsive ones. Thread-safe. */
+    static final class Peering {
+        /** A peer silent for this long counts as dead. Peers waiting for a backend report progress every second. */
+        static final Duration PATIENCE = Duration.ofSeconds(3);
+
+        private static final long REST_NANOS = 1_000_000_000L;
+
+        private final LongSupplier clock;
+        private final ConcurrentMap<String, Long> resting = new ConcurrentHashMap<>();
+        private volatile PeerBook book = PeerBook.NONE;
+
+        /** @param clock monotonic, in nanoseconds */
+        Peering(LongSupplier clock) {
+            this.clock = clock;
+        }
+
+        /** Times waiting requests and unresponsive peers. */
+        LongSupplier clock() {
+            return clock;
+        }
+
+        void use(PeerBook newBook) {
+            book = newBook;
+        }
+
+        PeerBook.Circle circle() {
+            return book.circle();
+        }
+
+        String token() {
+            return book.token();
+        }
+
+        /** Null if the peer is currently unavailable. */
+        @Nullable
+        CachePeer peer(String member) {
+            Long until = resting.get(member);
+            if (until != null && clock.getAsLong() - until < 0) {
+                return null;
+            }
+            return book.peer(member);
+        }
+
+        /** Starts a short backoff. */
+        void failed(String member) {
+            resting.put(member, clock.getAsLong() + REST_NANOS);
+        }
     }
 }

@@ -2,9 +2,9 @@ package io.weir.policy.cache;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.GatewayDocument;
-import io.weir.config.model.Match;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
+import io.weir.config.model.Route.Match;
 import io.weir.policy.api.RouteRules;
 import java.util.HashSet;
 import java.util.List;

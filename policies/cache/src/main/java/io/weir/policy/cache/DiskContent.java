@@ -1,7 +1,9 @@
 package io.weir.policy.cache;
 
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.cache.Entry.EntryBytes;
+import io.weir.policy.cache.PurgeLog.Place;
 import io.weir.policy.cache.disk.Alive;
 import io.weir.policy.cache.disk.DiskIndex;
 import io.weir.policy.cache.disk.DiskLog;

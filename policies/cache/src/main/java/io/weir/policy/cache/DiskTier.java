@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.cache.disk.Alive;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

@@ -1,10 +1,17 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.cache.PurgeLog.Place;
 import io.weir.policy.cache.memory.Holding;
 import io.weir.policy.cache.memory.Pieces;
 import io.weir.policy.cache.memory.Slabs;
+import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -153,5 +160,178 @@ class Entry extends Slot implements StoredBody {
             return known.retain() ? known : null;
         }
         return Pieces.of(slabs, body);
+    }
+
+    /**
+     * The binary layout of an entry: 30 bytes of numbers, then key, tags, head and, unless stored separately, the body.
+     * Caching metadata is parsed from the head again on lookup.
+     */
+    static final class EntryBytes {
+        private static final int MAX_TEXT = 0xFFFF;
+        /** The creation time in {@link System#nanoTime}: arrival minus initial age. */
+        private static final int BORN = 0;
+
+        private static final int HEAD = 8;
+        private static final int BODY = 12;
+        private static final int LIFETIME = 16;
+        private static final int NOW_SECONDS = 20;
+        private static final int ROUTE = 24;
+        private static final int KEY = 26;
+        private static final int TAGS = 28;
+        private static final int FIXED = 30;
+        private static final long NANOS = 1_000_000_000L;
+
+        private final Stored stored;
+        private final int route;
+        private final byte[] key;
+        private final byte[] tags;
+
+        private EntryBytes(Stored stored, int route, byte[] key, byte[] tags) {
+            this.stored = stored;
+            this.route = route;
+            this.key = key;
+            this.tags = tags;
+        }
+
+        /** Null if a string is too long or the entry would not survive a round trip. */
+        static @Nullable EntryBytes of(String key, Stored stored, Routes routes) {
+            byte[] keyBytes = key.getBytes(StandardCharsets.ISO_8859_1);
+            byte[] tags = String.join(" ", stored.place().tags()).getBytes(StandardCharsets.ISO_8859_1);
+            int route = routes.number(stored.route());
+            boolean fits = keyBytes.length <= MAX_TEXT && tags.length <= MAX_TEXT && route >= 0;
+            return fits && isReadable(stored) ? new EntryBytes(stored, route, keyBytes, tags) : null;
+        }
+
+        /** Directives can remove the very headers that control caching. */
+        private static boolean isReadable(Stored stored) {
+            StoredHead head = stored.head();
+            if (head.control().noCacheFields().isEmpty()
+                    && head.control().privateFields().isEmpty()) {
+                return true;
+            }
+            StoredHead again = head(stored.headBytes(), head.nowSeconds());
+            return again.control().equals(head.control())
+                    && again.date() == head.date()
+                    && again.times().expires() == head.times().expires()
+                    && again.times().lastModified() == head.times().lastModified()
+                    && again.etag().equals(head.etag())
+                    && again.targeted() == head.targeted();
+        }
+
+        /** Without the body. */
+        int length() {
+            return FIXED + key.length + tags.length + stored.headBytes().length;
+        }
+
+        /** @param bodyLength of the inline body; 0 if it is stored separately */
+        void write(ByteBuffer to, int at, int bodyLength) {
+            byte[] head = stored.headBytes();
+            to.putLong(at + BORN, stored.arrivedNanos() - Math.min(Integer.MAX_VALUE, stored.initialAge()) * NANOS);
+            to.putInt(at + HEAD, head.length);
+            to.putInt(at + BODY, bodyLength);
+            to.putInt(at + LIFETIME, (int) Math.min(Integer.MAX_VALUE, stored.lifetime()));
+            to.putInt(at + NOW_SECONDS, (int) stored.head().nowSeconds());
+            to.putShort(at + ROUTE, (short) route);
+            to.putShort(at + KEY, (short) key.length);
+            to.putShort(at + TAGS, (short) tags.length);
+            to.put(at + FIXED, key);
+            to.put(at + FIXED + key.length, tags);
+            to.put(at + FIXED + key.length + tags.length, head);
+        }
+
+        static Stored read(Entry entry, Routes routes) {
+            ByteBuffer from = entry.slab();
+            int at = entry.at();
+            int keyLength = from.getShort(at + KEY) & MAX_TEXT;
+            int tagsLength = from.getShort(at + TAGS) & MAX_TEXT;
+            String key = text(from, at + FIXED, keyLength);
+            String tags = text(from, at + FIXED + keyLength, tagsLength);
+            byte[] head = new byte[from.getInt(at + HEAD)];
+            from.get(at + FIXED + keyLength + tagsLength, head);
+            return new Stored(
+                    entry,
+                    entry.body(),
+                    key,
+                    routes.name(from.getShort(at + ROUTE) & MAX_TEXT),
+                    Place.of(key, tags.isEmpty() ? List.of() : List.of(tags.split(" ", -1))),
+                    head(head, from.getInt(at + NOW_SECONDS) & 0xFFFFFFFFL),
+                    head,
+                    from.getInt(at + LIFETIME),
+                    0,
+                    from.getLong(at + BORN),
+                    0);
+        }
+
+        static StoredHead head(byte[] bytes, long nowSeconds) {
+            ParsedResponse parsed = new ParsedResponse();
+            if (parsed.parse(bytes, bytes.length) <= 0) {
+                throw new IllegalStateException("the stored response head is invalid: " + parsed.fault());
+            }
+            return StoredHead.of(parsed, nowSeconds);
+        }
+
+        private static String text(ByteBuffer from, int at, int length) {
+            byte[] bytes = new byte[length];
+            from.get(at, bytes);
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+
+        static boolean isAt(ByteBuffer from, int at, String key) {
+            if ((from.getShort(at + KEY) & MAX_TEXT) != key.length()) {
+                return false;
+            }
+            for (int i = 0; i < key.length(); i++) {
+                if ((from.get(at + FIXED + i) & 0xFF) != key.charAt(i)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        /** 0 if the body is stored separately. */
+        static int bodyLength(ByteBuffer from, int at) {
+            return from.getInt(at + BODY);
+        }
+
+        static int bodyStart(ByteBuffer from, int at) {
+            return at
+                    + FIXED
+                    + (from.getShort(at + KEY) & MAX_TEXT)
+                    + (from.getShort(at + TAGS) & MAX_TEXT)
+                    + from.getInt(at + HEAD);
+        }
+
+        /** Whether it is stale at that time. */
+        static boolean isStale(ByteBuffer from, int at, long nowNanos) {
+            return (nowNanos - from.getLong(at + BORN)) / NANOS >= from.getInt(at + LIFETIME);
+        }
+    }
+
+    /** Maps route names to the compact ids stored in entries. Thread-safe. */
+    static final class Routes {
+        private static final int MAX = 0xFFFF;
+
+        private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
+        private final List<String> names = new CopyOnWriteArrayList<>();
+
+        /** Returns -1 if the table is full. */
+        int number(String name) {
+            Integer known = numbers.get(name);
+            return known != null ? known : add(name);
+        }
+
+        private synchronized int add(String name) {
+            if (names.size() >= MAX) {
+                return -1;
+            }
+            return numbers.computeIfAbsent(name, any -> {
+                names.add(name);
+                return names.size() - 1;
+            });
+        }
+
+        String name(int number) {
+            return names.get(number);
+        }
     }
 }

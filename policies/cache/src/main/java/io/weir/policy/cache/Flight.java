@@ -1,6 +1,8 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.cache.CacheStores.Peering;
+import io.weir.policy.cache.PurgeLog.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -3,6 +3,8 @@ package io.weir.policy.cache;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
+import io.weir.policy.cache.Entry.EntryBytes;
+import io.weir.policy.cache.Entry.Routes;
 import io.weir.policy.cache.memory.Slabs;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,6 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.cache.PeerWords.PeerAsk;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;

@@ -4,6 +4,7 @@ import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.cache.PeerWords.PeerAsk;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.weir.policy.cache;
 
 import io.weir.config.adapt.VersionPaths;
-import io.weir.config.model.Adaptation;
 import io.weir.config.model.Api;
+import io.weir.config.model.Api.Adaptation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.cache.PurgeLog.Place;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.Reuse;
 import org.jspecify.annotations.Nullable;

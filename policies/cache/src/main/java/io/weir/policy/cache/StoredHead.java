@@ -1,9 +1,9 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.cache.decide.CacheControl;
+import io.weir.policy.cache.decide.CacheControl.TargetedControl;
 import io.weir.policy.cache.decide.Conditions;
 import io.weir.policy.cache.decide.Freshness;
-import io.weir.policy.cache.decide.TargetedControl;
 import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;

@@ -1,9 +1,12 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.PeerAnswer;
 import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.api.PeerBook.PeerAnswer;
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.cache.CacheStores.Peering;
+import io.weir.policy.cache.GrowingBody.Filling;
+import io.weir.policy.cache.PurgeLog.Place;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weir.policy.api.Purge;
+import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.cache.disk.Alive;
 import io.weir.policy.cache.disk.DiskLog;

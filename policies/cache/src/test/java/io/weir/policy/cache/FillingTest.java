@@ -2,6 +2,9 @@ package io.weir.policy.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.cache.CacheStores.Authorities;
+import io.weir.policy.cache.CacheStores.Peering;
+import io.weir.policy.cache.GrowingBody.Filling;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

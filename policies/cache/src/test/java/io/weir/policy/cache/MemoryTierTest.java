@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.cache.PurgeLog.Place;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

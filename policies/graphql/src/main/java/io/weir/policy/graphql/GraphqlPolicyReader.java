@@ -2,8 +2,8 @@ package io.weir.policy.graphql;
 
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.Fields;
+import io.weir.config.parse.Fields.Numbers;
 import io.weir.config.parse.Mistakes;
-import io.weir.config.parse.Numbers;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
 import java.util.LinkedHashMap;

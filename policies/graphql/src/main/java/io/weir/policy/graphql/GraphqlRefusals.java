@@ -34,4 +34,25 @@ final class GraphqlRefusals {
     static Problem unknown(String word) {
         return UNKNOWN.withErrors(List.of(new Fault(Fault.In.MESSAGE, word, UNKNOWN.title())));
     }
+
+    /** Rejects a request with a problem. */
+    static final class Refused extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final transient Problem problem;
+
+        Refused(Problem problem) {
+            super(problem.type(), null, false, false);
+            this.problem = problem;
+        }
+
+        Problem problem() {
+            return problem;
+        }
+
+        /** For a malformed GraphQL request. */
+        static Refused request(String why) {
+            return new Refused(GraphqlRefusals.because(GraphqlRefusals.REQUEST, why));
+        }
+    }
 }

@@ -7,6 +7,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.weir.policy.grpc.BindingReader.MethodBinding;
+import io.weir.policy.grpc.Mismatch.At;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.PathTemplate;
 import io.weir.protocol.http.value.PercentEncoding;

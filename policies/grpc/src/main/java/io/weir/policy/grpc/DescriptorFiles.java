@@ -149,4 +149,29 @@ final class DescriptorFiles {
     static TypeTable knownTypes() {
         return new DescriptorFiles().types();
     }
+
+    /** An unusable descriptor set. The message is meant to follow the file name. */
+    static final class BadDescriptors extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        BadDescriptors(String message) {
+            super(message);
+        }
+    }
+
+    /** Types by their full names, for {@code google.protobuf.Any}. Immutable. */
+    static final class TypeTable {
+        private final Map<String, Descriptor> types;
+
+        TypeTable(Map<String, Descriptor> types) {
+            this.types = Map.copyOf(types);
+        }
+
+        /** Looks up the name after the last slash; null if unknown. */
+        @Nullable
+        Descriptor find(String url) {
+            int slash = url.lastIndexOf('/');
+            return slash < 0 ? null : types.get(url.substring(slash + 1));
+        }
+    }
 }

@@ -4,8 +4,12 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
+import io.weir.policy.grpc.Mismatch.At;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +69,25 @@ record FieldPath(List<FieldDescriptor> fields) {
         OneofDescriptor oneOf = field.getRealContainingOneof();
         if (oneOf != null && message.hasOneof(oneOf) && !message.hasField(field)) {
             throw new Mismatch(at, "excludes another field of " + oneOf.getName());
+        }
+    }
+
+    /** Indexes fields by JSON name and proto name; Protobuf would need a linear scan for the former. Thread-safe. */
+    static final class FieldNames {
+        private final Map<Descriptor, Map<String, FieldDescriptor>> types = new ConcurrentHashMap<>();
+
+        /** Null when the type has no such field. */
+        @Nullable
+        FieldDescriptor find(Descriptor type, String name) {
+            return types.computeIfAbsent(type, FieldNames::names).get(name);
+        }
+
+        /** A proto name takes precedence over another field's JSON name. */
+        private static Map<String, FieldDescriptor> names(Descriptor type) {
+            Map<String, FieldDescriptor> names = new HashMap<>();
+            type.getFields().forEach(field -> names.put(field.getJsonName(), field));
+            type.getFields().forEach(field -> names.put(field.getName(), field));
+            return names;
         }
     }
 }

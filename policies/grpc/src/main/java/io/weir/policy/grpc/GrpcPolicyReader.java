@@ -1,7 +1,7 @@
 package io.weir.policy.grpc;
 
 import io.weir.config.parse.Fields;
-import io.weir.config.parse.Numbers;
+import io.weir.config.parse.Fields.Numbers;
 import io.weir.config.parse.Terms;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
+import io.weir.policy.grpc.BindingReader.MethodBinding;
 import io.weir.policy.grpc.MessageWriter.NoJson;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcFrames;
@@ -254,5 +255,48 @@ final class JsonAnswer implements AnswerTranslation {
         to.head(problem.status(), lines(CallProblem.CONTENT_TYPE, json.length, ""));
         to.body(json);
         to.end();
+    }
+
+    /** The framing of streamed JSON messages. */
+    enum JsonForm {
+        /** One on each line. */
+        LINES("application/x-ndjson", "", "\n", "{\"@error\":", "}\n"),
+        /** Server-sent events (HTML standard, 9.2). */
+        EVENTS("text/event-stream", "data: ", "\n\n", "event: error\ndata: ", "\n\n");
+
+        private final String contentType;
+        private final byte[] before;
+        private final byte[] after;
+        private final byte[] beforeError;
+        private final byte[] afterError;
+
+        JsonForm(String contentType, String before, String after, String beforeError, String afterError) {
+            this.contentType = contentType;
+            this.before = before.getBytes(StandardCharsets.US_ASCII);
+            this.after = after.getBytes(StandardCharsets.US_ASCII);
+            this.beforeError = beforeError.getBytes(StandardCharsets.US_ASCII);
+            this.afterError = afterError.getBytes(StandardCharsets.US_ASCII);
+        }
+
+        String contentType() {
+            return contentType;
+        }
+
+        byte[] message(byte[] json) {
+            return joined(before, json, after);
+        }
+
+        /** The final item of a stream that failed midway. No field name starts with {@code @}. */
+        byte[] error(byte[] json) {
+            return joined(beforeError, json, afterError);
+        }
+
+        private static byte[] joined(byte[] first, byte[] second, byte[] third) {
+            byte[] all = new byte[first.length + second.length + third.length];
+            System.arraycopy(first, 0, all, 0, first.length);
+            System.arraycopy(second, 0, all, first.length, second.length);
+            System.arraycopy(third, 0, all, first.length + second.length, third.length);
+            return all;
+        }
     }
 }

@@ -1,6 +1,8 @@
 package io.weir.policy.grpc;
 
+import io.weir.config.json.JsonPointer;
 import io.weir.protocol.http.Problem.Fault;
+import org.jspecify.annotations.Nullable;
 
 /** A client value is invalid for its field. Expected, so it carries no stack trace. */
 final class Mismatch extends Exception {
@@ -15,5 +17,46 @@ final class Mismatch extends Exception {
 
     Fault fault() {
         return fault;
+    }
+
+    /**
+     * The location of a parameter or body value. Formatted only for errors.
+     *
+     * @param outer null for a parameter or the whole body
+     * @param name the parameter, or the member or index in {@code outer}
+     */
+    record At(@Nullable At outer, String name) {
+        /** The whole body. */
+        static final At BODY = new At(null, "");
+
+        private static final int MAX_LENGTH = 200;
+
+        static At parameter(String kind, String name) {
+            return new At(null, kind + ':' + name);
+        }
+
+        At member(String member) {
+            return new At(this, member);
+        }
+
+        At item(int index) {
+            return new At(this, Integer.toString(index));
+        }
+
+        Fault fault(String detail) {
+            return outer == null && !name.isEmpty()
+                    ? new Fault(Fault.In.PARAMETER, shortened(name), detail)
+                    : Fault.at(shortened(pointer()), detail);
+        }
+
+        /** RFC 6901. */
+        private String pointer() {
+            return outer == null ? name : outer.pointer() + '/' + JsonPointer.escaped(name);
+        }
+
+        /** Truncates, so that client input cannot inflate the error response. */
+        private static String shortened(String place) {
+            return place.length() <= MAX_LENGTH ? place : place.substring(0, MAX_LENGTH) + "...";
+        }
     }
 }

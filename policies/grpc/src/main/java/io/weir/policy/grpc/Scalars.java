@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.weir.policy.grpc.Mismatch.At;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;

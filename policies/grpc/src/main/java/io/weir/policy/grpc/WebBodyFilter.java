@@ -2,6 +2,7 @@ package io.weir.policy.grpc;
 
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.grpc.WebCallFilter.WebType;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Base64;

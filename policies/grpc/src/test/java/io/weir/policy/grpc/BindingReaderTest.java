@@ -8,6 +8,8 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.TextFormat;
+import io.weir.policy.grpc.BindingReader.MethodBinding;
+import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.weir.policy.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.weir.policy.grpc.BindingReader.MethodBinding;
+import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import java.nio.charset.StandardCharsets;

@@ -4,6 +4,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
+import io.weir.policy.grpc.DescriptorFiles.TypeTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

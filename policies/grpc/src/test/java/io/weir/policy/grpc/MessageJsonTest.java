@@ -14,6 +14,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
+import io.weir.policy.grpc.Mismatch.At;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.grpc.WebBodyFilter.WebText;
 import io.weir.policy.grpc.WebCallFilter.WebAnswer;
+import io.weir.policy.grpc.WebCallFilter.WebType;
 import io.weir.protocol.grpc.GrpcFrames;
 import io.weir.protocol.grpc.GrpcWebForm;
 import java.nio.charset.StandardCharsets;

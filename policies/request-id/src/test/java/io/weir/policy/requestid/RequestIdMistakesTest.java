@@ -3,7 +3,7 @@ package io.weir.policy.requestid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.DocumentReader;
-import io.weir.config.parse.Mistake;
+import io.weir.config.parse.ParseResult.Mistake;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,8 @@
 package io.weir.policy.transform;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.transform.format.BodyFault;
 import org.jspecify.annotations.Nullable;
 
 /** Supplies the edits applied between decoding and encoding. Thread-safe. */
@@ -12,4 +14,19 @@ public interface BodyEdits {
     /** The response body edit, or null. Called on the loop before forwarding. */
     @Nullable
     BodyEdit answer(FilterContext exchange);
+
+    /** Edits one body. May run on a worker, so it must not access the exchange. */
+    interface BodyEdit {
+        /**
+         * @param tree may be changed; see {@link io.weir.policy.transform.format.Codec} for what is in it, and may be in what is answered
+         * @param status of the answer whose body it is; 0: it is a request's
+         * @throws BodyFault when it cannot be done
+         */
+        JsonNode edit(JsonNode tree, int status) throws BodyFault;
+
+        /** Whether it may take superlinear time and must run on a worker even for small bodies. */
+        default boolean takesLong() {
+            return false;
+        }
+    }
 }

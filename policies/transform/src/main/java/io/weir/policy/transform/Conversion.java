@@ -1,8 +1,8 @@
 package io.weir.policy.transform;
 
 import io.weir.policy.transform.format.BodyFault;
-import io.weir.policy.transform.format.ItemReader;
 import io.weir.policy.transform.format.Records;
+import io.weir.policy.transform.format.Records.ItemReader;
 import java.util.Optional;
 import java.util.function.Supplier;
 

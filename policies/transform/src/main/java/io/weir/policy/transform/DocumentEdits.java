@@ -1,6 +1,8 @@
 package io.weir.policy.transform;
 
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.transform.BodyEdits.BodyEdit;
+import io.weir.policy.transform.Transform.BodySteps;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,15 +1,19 @@
 package io.weir.policy.transform;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonPointer;
 import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.transform.BodySteps.Step;
+import io.weir.policy.transform.BodyEdits.BodyEdit;
+import io.weir.policy.transform.Transform.BodySteps;
+import io.weir.policy.transform.Transform.BodySteps.Step;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.projection.Projection;
-import io.weir.policy.transform.projection.ProjectionFault;
+import io.weir.policy.transform.projection.Projection.ProjectionFault;
+import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +170,74 @@ final class EditSteps {
                 }
             }
             return object;
+        }
+    }
+
+    /** Body edit errors, each listed in {@code docs/errors.md}. */
+    static final class EditFaults {
+        private static final Problem UNEDITABLE = Problem.of(422, "uneditable-body", "The body cannot be transformed");
+        private static final Problem TOO_LARGE = Problem.of(413, "body-too-large", "The request body is too large");
+
+        private EditFaults() {}
+
+        /** @param operation the 0-based index in the patch */
+        static BodyFault ofPatch(int operation, String why) {
+            return new BodyFault(UNEDITABLE.withDetail("Operation " + operation + " of the patch: " + why));
+        }
+
+        static BodyFault of(String detail) {
+            return new BodyFault(UNEDITABLE.withDetail(detail));
+        }
+
+        static BodyFault tooLarge() {
+            return new BodyFault(TOO_LARGE.withDetail("The transformed body would exceed the route's limit"));
+        }
+    }
+
+    /** One step, bound to its exchange's values. Runs on a loop or a worker and may be reused for retries. */
+    interface TreeEdit {
+        /**
+         * @param tree may be modified
+         * @throws BodyFault if the edit fails
+         */
+        JsonNode edit(JsonNode tree) throws BodyFault;
+    }
+
+    /** Limits the approximate JSON size and the depth of a tree. */
+    static final class TreeSize {
+        private final int deepest;
+        private long left;
+
+        private TreeSize(long most, int deepest) {
+            this.left = most;
+            this.deepest = deepest;
+        }
+
+        /**
+         * @return the remainder of {@code most}
+         * @throws BodyFault if a limit is exceeded
+         */
+        static long check(JsonNode tree, long most, int deepest) throws BodyFault {
+            TreeSize size = new TreeSize(most, deepest);
+            size.take(tree, 0);
+            return size.left;
+        }
+
+        private void take(JsonNode node, int depth) throws BodyFault {
+            left -= node.isTextual() ? node.textValue().length() + 2L : 2;
+            if (left < 0 || depth > deepest) {
+                throw EditFaults.tooLarge();
+            }
+            if (node instanceof ObjectNode object) {
+                for (Map.Entry<String, JsonNode> entry : object.properties()) {
+                    left -= entry.getKey().length() + 3L;
+                    take(entry.getValue(), depth + 1);
+                }
+            } else if (node instanceof ArrayNode array) {
+                for (JsonNode item : array) {
+                    take(item, depth + 1);
+                }
+            }
         }
     }
 }

@@ -1,13 +1,14 @@
 package io.weir.policy.transform;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.format.Codec;
 import io.weir.policy.transform.format.CsvCodec;
-import io.weir.policy.transform.format.ItemReader;
 import io.weir.policy.transform.format.JsonCodec;
 import io.weir.policy.transform.format.NdjsonCodec;
 import io.weir.policy.transform.format.Records;
+import io.weir.policy.transform.format.Records.ItemReader;
 import io.weir.policy.transform.format.TextBytes;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.JsonPointer;
-import io.weir.policy.transform.BodySteps.Op;
+import io.weir.policy.transform.Transform.BodySteps.Op;
 import io.weir.policy.transform.format.BodyFault;
 import java.util.ArrayList;
 import java.util.List;

@@ -64,4 +64,16 @@ final class BodyChecks {
         exchange.deny(problem);
         return Filter.Outcome.ANSWERED;
     }
+
+    /** Validates a complete body, on a loop or a worker, without I/O. Thread-safe. */
+    @FunctionalInterface
+    interface BodyCheck {
+        /**
+         * Returns null if valid, and {@link Refusals#TOO_COSTLY} if the step budget runs out.
+         *
+         * @param mostSteps see {@link Steps}
+         */
+        @Nullable
+        Problem check(byte[] body, long mostSteps);
+    }
 }

@@ -1,7 +1,9 @@
 package io.weir.policy.validate;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
+import io.weir.config.json.JsonText.JsonLevel;
 import io.weir.protocol.http.Problem.Fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,5 +31,56 @@ final class BodySchema {
                         .limit(MAX_FAULTS)
                         .toList()
                 : null;
+    }
+
+    /** Formats validation errors. They quote the schema, never the body. */
+    static final class SchemaFaults {
+        private static final int MAX_LENGTH = 100;
+
+        private SchemaFaults() {}
+
+        static Fault of(Error error) {
+            String keyword = String.valueOf(error.getKeyword());
+            String pointer = error.getInstanceLocation().toString();
+            String property = error.getProperty();
+            return switch (keyword) {
+                case "required", "dependentRequired" -> fault(pointer, "lacks the member " + quoted(property));
+                case "additionalProperties", "unevaluatedProperties" -> extra(pointer, property);
+                case "items", "unevaluatedItems" -> fault(item(pointer, error.getIndex()), "is not expected");
+                case "false" -> fault(pointer, "is not expected");
+                default -> fault(pointer, "violates " + keyword + rule(error.getSchemaNode()));
+            };
+        }
+
+        private static Fault extra(String pointer, @Nullable String property) {
+            return fault(property == null ? pointer : Pointers.child(pointer, property), "is not expected");
+        }
+
+        private static String item(String pointer, @Nullable Integer index) {
+            return index == null ? pointer : Pointers.child(pointer, index);
+        }
+
+        private static Fault fault(String pointer, String detail) {
+            return Fault.at(JsonLevel.shortened(pointer), detail);
+        }
+
+        /** The name of a required member. */
+        private static String quoted(@Nullable String property) {
+            return property == null ? "that is required" : "\"" + property + "\"";
+        }
+
+        /** The keyword's value, if it is a short scalar or list. */
+        private static String rule(@Nullable JsonNode value) {
+            if (value == null || value.isObject()) {
+                return "";
+            }
+            for (JsonNode item : value) {
+                if (item.isContainerNode()) {
+                    return "";
+                }
+            }
+            String text = value.toString();
+            return text.length() > MAX_LENGTH ? "" : " " + text;
+        }
     }
 }

@@ -42,4 +42,30 @@ final class Faults {
     List<String> warnings() {
         return List.copyOf(warnings);
     }
+
+    /** An invalid or unsupported schema or API description. */
+    static final class SchemaException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        /** All errors, including this one. */
+        private final List<String> faults;
+
+        /** @param pointer the location (RFC 6901) */
+        SchemaException(String pointer, String reason) {
+            this(List.of("#" + pointer + ": " + reason));
+        }
+
+        /** @param faults not empty */
+        SchemaException(List<String> faults) {
+            super(
+                    faults.size() == 1
+                            ? faults.get(0)
+                            : faults.get(0) + " (and " + (faults.size() - 1) + " more, which `weir check` lists)");
+            this.faults = List.copyOf(faults);
+        }
+
+        List<String> faults() {
+            return faults;
+        }
+    }
 }

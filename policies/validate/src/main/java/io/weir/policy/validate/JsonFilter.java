@@ -1,12 +1,19 @@
 package io.weir.policy.validate;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.json.JsonLimits;
+import io.weir.config.json.JsonText;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
+import io.weir.policy.validate.BodyChecks.BodyCheck;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
+import io.weir.protocol.http.Problem.Fault;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.MediaType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Validates JSON bodies against limits or a schema. */
 final class JsonFilter implements Filter {
@@ -45,5 +52,32 @@ final class JsonFilter implements Filter {
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.deny(problem);
         return Outcome.ANSWERED;
+    }
+
+    /**
+     * Checks a JSON body against limits and an optional schema.
+     *
+     * @param schema null accepts any JSON
+     */
+    record JsonCheck(JsonLimits limits, @Nullable BodySchema schema) implements BodyCheck {
+        @Override
+        public @Nullable Problem check(byte[] body, long mostSteps) {
+            BodySchema wanted = schema;
+            JsonText.Result read = JsonText.read(body, limits, wanted != null);
+            JsonNode tree = read.tree();
+            if (wanted == null || tree == null) {
+                return read.refused();
+            }
+            return hold(tree, wanted, mostSteps);
+        }
+
+        /** Null if the value is valid. */
+        static @Nullable Problem hold(JsonNode tree, BodySchema schema, long mostSteps) {
+            List<Fault> faults = schema.check(tree, mostSteps);
+            if (faults == null) {
+                return Refusals.TOO_COSTLY;
+            }
+            return faults.isEmpty() ? null : Refusals.BAD_BODY.withErrors(faults);
+        }
     }
 }

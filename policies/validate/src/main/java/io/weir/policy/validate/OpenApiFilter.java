@@ -3,6 +3,8 @@ package io.weir.policy.validate;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
+import io.weir.policy.validate.BodyChecks.BodyCheck;
+import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.Problem.Fault;

@@ -2,11 +2,21 @@ package io.weir.policy.validate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.config.json.JsonText.JsonNumber;
 import io.weir.config.model.EnumWords;
+import io.weir.policy.validate.Faults.SchemaException;
 import io.weir.protocol.http.Problem.Fault;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operation's parameter. Its text is interpreted according to the types that the schema allows.
@@ -70,5 +80,143 @@ record Parameter(
 
     Fault fault(String pointer, String detail) {
         return new Fault(Fault.In.PARAMETER, EnumWords.of(in) + ":" + name + pointer, detail);
+    }
+
+    /** Reads parameters of a description. */
+    static final class ParameterReader {
+        /** OpenAPI, Parameter Object: definitions of these headers are ignored. */
+        private static final Set<String> ELSEWHERE = Set.of("accept", "content-type", "authorization");
+
+        private static final Set<String> PLAIN = Set.of("string", "number", "integer", "boolean", "null");
+
+        private ParameterReader() {}
+
+        /** A parameter before its schema is compiled. */
+        record Draft(
+                Parameter.In in, String name, boolean required, boolean exploded, boolean mayBeEmpty, String schema) {
+            /** Identifies the parameter. */
+            String key() {
+                return in + ":" + (in == Parameter.In.HEADER ? name.toLowerCase(Locale.ROOT) : name);
+            }
+
+            Parameter compile(JsonNode document, SchemaCompiler compiler) throws SchemaException {
+                SchemaTypes types = new SchemaTypes(document);
+                Set<String> own = types.of(schema);
+                boolean array = own.contains("array");
+                Set<String> plain = array ? types.of(types.items(schema)) : own;
+                boolean mixed = array && (own.size() > 1 || plain.size() > 1);
+                if (mixed || !PLAIN.containsAll(plain)) {
+                    throw new SchemaException(
+                            schema,
+                            "has the types " + own + (array ? " of " + plain : "")
+                                    + ", which are not supported for parameters");
+                }
+                if (array && in == Parameter.In.COOKIE && exploded) {
+                    throw new SchemaException(schema, "is an array in a cookie, which needs explode: false");
+                }
+                return new Parameter(in, name, required, exploded, mayBeEmpty, plain, array, compiler.at(schema));
+            }
+        }
+
+        /** Empty for ignored headers. */
+        static Optional<Draft> read(ContractTree.Place place) throws SchemaException {
+            ObjectNode node = place.node();
+            String name = node.path("name").asText();
+            Parameter.In in = in(node.path("in").asText(), Pointers.child(place.pointer(), "in"));
+            if (name.isEmpty()) {
+                throw new SchemaException(place.pointer(), "has no name");
+            }
+            if (in == Parameter.In.HEADER && ELSEWHERE.contains(name.toLowerCase(Locale.ROOT))) {
+                return Optional.empty();
+            }
+            if (!node.path("schema").isContainerNode() && !node.path("schema").isBoolean()) {
+                throw new SchemaException(place.pointer(), "has no schema; content in its place is not supported");
+            }
+            boolean form = in == Parameter.In.QUERY || in == Parameter.In.COOKIE;
+            String usual = form ? "form" : "simple";
+            if (!node.path("style").asText(usual).equals(usual)) {
+                throw new SchemaException(
+                        Pointers.child(place.pointer(), "style"), "is not supported; use " + usual + " here");
+            }
+            boolean required = node.path("required").asBoolean();
+            if (in == Parameter.In.PATH && !required) {
+                throw new SchemaException(place.pointer(), "is in the path, but not required: true");
+            }
+            return Optional.of(new Draft(
+                    in,
+                    name,
+                    required,
+                    form && node.path("explode").asBoolean(true),
+                    in == Parameter.In.QUERY && node.path("allowEmptyValue").asBoolean(),
+                    Pointers.child(place.pointer(), "schema")));
+        }
+
+        private static Parameter.In in(String text, String pointer) throws SchemaException {
+            return switch (text) {
+                case "path" -> Parameter.In.PATH;
+                case "query" -> Parameter.In.QUERY;
+                case "header" -> Parameter.In.HEADER;
+                case "cookie" -> Parameter.In.COOKIE;
+                default -> throw new SchemaException(pointer, "is not path, query, header or cookie");
+            };
+        }
+    }
+
+    /** Converts parameter and form strings to the types that their schema allows. */
+    static final class TextValue {
+        private TextValue() {}
+
+        /** The possible values, most likely first; never empty. */
+        static List<JsonNode> candidates(String text, Set<String> types) {
+            List<JsonNode> found = new ArrayList<>(2);
+            JsonNode number = types.contains("number") || types.contains("integer") ? number(text) : null;
+            if (number != null) {
+                found.add(number);
+            }
+            if (types.contains("boolean") && (text.equals("true") || text.equals("false"))) {
+                found.add(BooleanNode.valueOf(text.equals("true")));
+            }
+            if (types.contains("null") && text.isEmpty()) {
+                found.add(NullNode.instance);
+            }
+            if (types.contains("string") || found.isEmpty()) {
+                found.add(TextNode.valueOf(text));
+            }
+            return found;
+        }
+
+        /** A bounded number (RFC 8259 §6), or null. */
+        private static @Nullable JsonNode number(String text) {
+            int at = text.startsWith("-") ? 1 : 0;
+            int whole = digits(text, at);
+            if (whole == at || whole > at + 1 && text.charAt(at) == '0') {
+                return null;
+            }
+            at = whole;
+            if (at < text.length() && text.charAt(at) == '.') {
+                int end = digits(text, at + 1);
+                if (end == at + 1) {
+                    return null;
+                }
+                at = end;
+            }
+            if (at < text.length() && (text.charAt(at) == 'e' || text.charAt(at) == 'E')) {
+                int sign = at + 1 < text.length() && (text.charAt(at + 1) == '+' || text.charAt(at + 1) == '-') ? 1 : 0;
+                int end = digits(text, at + 1 + sign);
+                if (end == at + 1 + sign) {
+                    return null;
+                }
+                at = end;
+            }
+            return at == text.length() ? JsonNumber.of(text) : null;
+        }
+
+        private static int digits(String text, int from) {
+            int at = from;
+            while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
+                at++;
+            }
+            return at;
+        }
     }
 }

@@ -1,6 +1,8 @@
 package io.weir.policy.validate;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
@@ -9,6 +11,7 @@ import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.path.PathType;
+import com.networknt.schema.regex.RegularExpression;
 import java.util.List;
 import java.util.Locale;
 
@@ -69,5 +72,65 @@ final class SchemaCompiler {
         Schema inner = document.getSubSchema(SchemaLocation.Fragment.of("#" + pointer));
         inner.initializeValidators();
         return new BodySchema(inner);
+    }
+
+    /** A schema pattern matched in linear time. Lookaheads and backreferences are rejected at compile time. */
+    static final class SafePattern implements RegularExpression {
+        private static final int MAX_LENGTH = 1_000;
+        private static final int MAX_SIZE = 10_000;
+
+        private final Pattern pattern;
+
+        private SafePattern(Pattern pattern) {
+            this.pattern = pattern;
+        }
+
+        /** @throws IllegalArgumentException with the reason, if the pattern is unsupported */
+        static SafePattern of(String text) {
+            if (text.length() > MAX_LENGTH) {
+                throw new IllegalArgumentException("is a pattern of more than " + MAX_LENGTH + " characters");
+            }
+            try {
+                Pattern pattern = Pattern.compile(translated(text));
+                if (pattern.programSize() > MAX_SIZE) {
+                    throw new IllegalArgumentException("is a pattern that repeats too much");
+                }
+                return new SafePattern(pattern);
+            } catch (PatternSyntaxException e) {
+                throw new IllegalArgumentException(
+                        "is a pattern that cannot be matched safely: " + e.getDescription()
+                                + " (no look-around, no back-references)",
+                        e);
+            }
+        }
+
+        /** Translates ECMA-262 Unicode escapes to the engine's syntax. */
+        private static String translated(String text) {
+            StringBuilder out = new StringBuilder(text.length());
+            for (int i = 0; i < text.length(); i++) {
+                char c = text.charAt(i);
+                boolean escape = c == '\\' && i + 1 < text.length();
+                if (escape && text.charAt(i + 1) == 'u' && isHex(text, i + 2)) {
+                    out.append("\\x{").append(text, i + 2, i + 6).append('}');
+                    i += 5;
+                } else if (escape) {
+                    out.append(c).append(text.charAt(++i));
+                } else {
+                    out.append(c);
+                }
+            }
+            return out.toString();
+        }
+
+        private static boolean isHex(String text, int from) {
+            return text.length() >= from + 4
+                    && text.substring(from, from + 4).chars().allMatch(c -> Character.digit(c, 16) >= 0);
+        }
+
+        @Override
+        public boolean matches(String value) {
+            Steps.spendOnThread(1L + (long) value.length() * pattern.programSize() / Steps.PATTERN_UNITS);
+            return pattern.matcher(value).find();
+        }
     }
 }

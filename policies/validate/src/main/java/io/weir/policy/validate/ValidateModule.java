@@ -8,6 +8,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.Stage;
+import io.weir.policy.validate.ValidationFilters.ContractFiles;
 import java.util.List;
 
 /** Registers the policy {@code validate}. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
+import io.weir.policy.validate.Faults.SchemaException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Random;

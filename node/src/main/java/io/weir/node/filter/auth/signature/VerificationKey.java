@@ -1,8 +1,8 @@
 package io.weir.node.filter.auth.signature;
 
 import com.nimbusds.jose.jwk.Curve;
+import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.model.SignatureKey;
 import io.weir.node.filter.auth.token.SecretText;
 import io.weir.node.state.Secrets;
 import java.io.IOException;

@@ -3,16 +3,19 @@ package io.weir.node.filter.auth.token;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
-import io.weir.config.model.TokenKeys;
 import io.weir.node.decide.auth.FetchSchedule;
 import io.weir.node.decide.auth.TokenRules;
+import io.weir.node.filter.auth.token.KeySet.KeyTexts;
 import io.weir.node.filter.auth.token.KeySource.Fetched;
+import io.weir.node.filter.auth.token.KeySource.ProviderDocument;
+import io.weir.node.filter.auth.token.ProviderCalls.TrustTexts;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ProviderCounters;
+import io.weir.node.state.Revocations.SessionEnds;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.Secrets;
-import io.weir.node.state.SessionEnds;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -276,5 +281,53 @@ public final class IdentityProviders implements ProviderCounters {
             }
             return new KeySet(List.of(key));
         }
+    }
+
+    /** Counts successful and failed calls to identity providers. Thread-safe. */
+    static final class FetchCounters {
+        private final LongAdder good = new LongAdder();
+        private final LongAdder failed = new LongAdder();
+
+        void count(boolean well) {
+            (well ? good : failed).increment();
+        }
+
+        long good() {
+            return good.sum();
+        }
+
+        long failed() {
+            return failed.sum();
+        }
+    }
+
+    /** The freshness lifetime of a response (RFC 9111 §5.2.2.1, {@code max-age}). */
+    private static final class Freshness {
+        private static final String MAX_AGE = "max-age=";
+        private static final int MAX_DIGITS = 9;
+
+        private Freshness() {}
+
+        static Duration of(HttpCalls.Reply reply, Duration usual) {
+            for (String value : reply.fields().getOrDefault("cache-control", List.of())) {
+                for (String directive : value.toLowerCase(Locale.ROOT).split(",")) {
+                    String word = directive.strip();
+                    String digits = word.startsWith(MAX_AGE) ? word.substring(MAX_AGE.length()) : "";
+                    boolean number = !digits.isEmpty()
+                            && digits.length() <= MAX_DIGITS
+                            && digits.chars().allMatch(c -> c >= '0' && c <= '9');
+                    if (number) {
+                        return Duration.ofSeconds(Long.parseLong(digits));
+                    }
+                }
+            }
+            return usual;
+        }
+    }
+
+    /** An HTTP client that uses a policy's trusted CAs. Thread-safe, never blocks. */
+    public interface TrustedCalls {
+        /** @param call its own trust settings are replaced */
+        CompletionStage<HttpCalls.Reply> send(HttpCalls.Call call);
     }
 }

@@ -2,7 +2,8 @@ package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
 import io.weir.node.decide.auth.TokenRules;
-import io.weir.node.decide.auth.TokenVerdict;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict;
+import io.weir.node.filter.auth.token.IdentityProviders.FetchCounters;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.support.Claims;

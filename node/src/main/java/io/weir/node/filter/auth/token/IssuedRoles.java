@@ -1,10 +1,10 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.model.ClaimMapping;
 import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.ClaimMapping;
+import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
-import io.weir.config.model.TokenKeys;
 import io.weir.node.decide.auth.RoleClaims;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.AdminRole;

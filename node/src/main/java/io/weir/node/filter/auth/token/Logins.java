@@ -2,10 +2,12 @@ package io.weir.node.filter.auth.token;
 
 import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
+import io.weir.node.filter.auth.token.KeySource.ProviderDocument;
+import io.weir.node.filter.auth.token.LoginTicket.LoginStates;
 import io.weir.node.filter.auth.token.SessionRefresh.Refreshed;
 import io.weir.node.state.Replays;
+import io.weir.node.state.Revocations.SessionEnds;
 import io.weir.node.state.Sealing;
-import io.weir.node.state.SessionEnds;
 import io.weir.protocol.hash.Sha256;
 import java.net.URI;
 import java.net.URLEncoder;

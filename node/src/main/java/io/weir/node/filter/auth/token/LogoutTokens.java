@@ -1,10 +1,11 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
+import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
 import io.weir.node.filter.auth.token.TokenJudge.Outcome;
 import io.weir.node.state.Replays;
 import io.weir.node.state.Replays.Seen;
-import io.weir.node.state.SessionEnds;
+import io.weir.node.state.Revocations.SessionEnds;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;

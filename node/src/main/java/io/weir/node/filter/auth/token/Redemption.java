@@ -2,6 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.token.Logins.Ended;
+import io.weir.node.filter.auth.token.Sessions.KeptClaims;
 import io.weir.node.filter.auth.token.TokenJudge.Outcome;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.support.Claims;

@@ -1,6 +1,6 @@
 package io.weir.node.filter.auth.token;
 
-import io.weir.node.decide.auth.TokenVerdict;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict;
 import io.weir.node.state.Revocations;
 import java.util.List;
 import java.util.Map;

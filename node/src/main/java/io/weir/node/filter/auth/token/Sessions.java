@@ -2,17 +2,25 @@ package io.weir.node.filter.auth.token;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
+import io.weir.node.decide.auth.Glob;
 import io.weir.node.decide.auth.SessionTerms;
 import io.weir.node.state.Sealing;
+import io.weir.policy.api.support.Claims;
+import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -224,6 +232,104 @@ public final class Sessions {
             } catch (IOException malformed) {
                 return new byte[0];
             }
+        }
+    }
+
+    /** Selects the claims that a session stores: only those the policy needs. */
+    static final class KeptClaims {
+        private KeptClaims() {}
+
+        /** @param scope the granted scope; empty means as requested */
+        static Map<String, Object> of(Credential.Oidc policy, Map<String, Object> claims, String scope) {
+            Map<String, Object> kept = new HashMap<>();
+            keep(kept, claims, "sub");
+            keep(kept, claims, ProviderSessions.ID);
+            keep(kept, claims, policy.mapping().consumer());
+            keep(kept, claims, policy.mapping().scopes());
+            policy.mapping().groups().ifPresent(name -> {
+                keep(kept, claims, name);
+                if (!policy.groups().isEmpty()) {
+                    kept.computeIfPresent(name, (same, all) -> selected(Claims.values(claims, name), policy.groups()));
+                }
+            });
+            policy.claims().forEach(name -> keep(kept, claims, name));
+            policy.mapping()
+                    .groups()
+                    .filter(name -> Claims.isIncomplete(claims, name) && !Claims.isIncomplete(kept, name))
+                    .ifPresent(name -> kept.putAll(Claims.incomplete(name)));
+            kept.putIfAbsent(policy.mapping().scopes(), scope.isEmpty() ? String.join(" ", policy.scopes()) : scope);
+            return kept;
+        }
+
+        private static List<String> selected(List<String> groups, List<String> patterns) {
+            return groups.stream()
+                    .filter(group -> patterns.stream().anyMatch(pattern -> Glob.matches(pattern, group)))
+                    .toList();
+        }
+
+        private static void keep(Map<String, Object> kept, Map<String, Object> claims, String name) {
+            Object value = Claims.at(claims, name);
+            if (value != null) {
+                kept.put(name, value);
+            }
+        }
+    }
+
+    /**
+     * Revocation names for back-channel logout (OpenID Connect Back-Channel Logout §2.4), by the issuer's session id or by
+     * subject. Hashed to a fixed length. Immutable.
+     */
+    static final class ProviderSessions {
+        static final String ID = "sid";
+
+        private final String of;
+
+        ProviderSessions(Credential.Oidc policy) {
+            of = policy.issuer() + "\n" + policy.clientId() + "\n";
+        }
+
+        /** The names by which a session with these claims may have been ended. */
+        List<String> names(Map<String, Object> claims) {
+            String sid = Claims.text(claims, ID);
+            String subject = Claims.text(claims, "sub");
+            return List.of(name("person", subject), sid.isEmpty() ? name("without-id", subject) : name("session", sid));
+        }
+
+        /**
+         * The names to revoke. Sessions without an issuer session id are revoked by subject.
+         *
+         * @param sid empty if the issuer sent none; likewise {@code subject}
+         */
+        List<String> ended(String sid, String subject) {
+            List<String> names = new ArrayList<>();
+            if (sid.isEmpty()) {
+                names.add(name("person", subject));
+            } else {
+                names.add(name("session", sid));
+                if (!subject.isEmpty()) {
+                    names.add(name("without-id", subject));
+                }
+            }
+            return names;
+        }
+
+        private String name(String kind, String value) {
+            byte[] hash = Sha256.of((of + kind + "\n" + value).getBytes(StandardCharsets.UTF_8));
+            return "provider-" + kind + "-" + Base64URL.encode(hash).toString().substring(0, 22);
+        }
+    }
+
+    /** Generates unguessable values. */
+    static final class Randoms {
+        private static final SecureRandom RANDOM = new SecureRandom();
+
+        private Randoms() {}
+
+        /** Random bytes in base64url. */
+        static String text(int bytes) {
+            byte[] random = new byte[bytes];
+            RANDOM.nextBytes(random);
+            return Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         }
     }
 }

@@ -2,12 +2,12 @@ package io.weir.node.filter.auth.signature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.model.SignatureKey;
 import io.weir.node.decide.signature.ContentDigest;
-import io.weir.node.decide.signature.SignatureBase;
 import io.weir.node.decide.signature.SignatureInput;
+import io.weir.node.decide.signature.SignatureInput.SignatureBase;
 import io.weir.node.decide.signature.SignedRequest;
 import io.weir.node.testkit.TestHead;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.weir.node.filter.auth.signature;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.model.SignatureKey;
 import io.weir.node.testkit.RequestSigner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.DocumentReader;
+import io.weir.node.filter.auth.token.Sessions.KeptClaims;
 import io.weir.policy.api.support.Claims;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.filter.auth.token.IdentityProviders.FetchCounters;
 import io.weir.node.filter.auth.token.KeySource.Fetched;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
+import io.weir.node.filter.auth.token.KeySet.KeyTexts;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestKey;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.filter.auth.token.KeySource.ProviderDocument;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,18 +2,18 @@ package io.weir.node.filter.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.ClaimMapping;
 import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.ClaimMapping;
+import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Requirement;
+import io.weir.config.model.Policy.Requirement;
 import io.weir.config.model.SecretRef;
-import io.weir.config.model.TokenKeys;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.AuthenticateFilter;
 import io.weir.node.filter.auth.AuthenticationState;
 import io.weir.node.filter.auth.Consumers;
-import io.weir.node.state.EndpointStatuses;
+import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;

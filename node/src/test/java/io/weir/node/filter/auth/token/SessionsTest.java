@@ -2,10 +2,10 @@ package io.weir.node.filter.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.ClaimMapping;
 import io.weir.config.model.Credential;
+import io.weir.config.model.Credential.ClaimMapping;
+import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
-import io.weir.config.model.TokenKeys;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.Secret;
 import io.weir.protocol.hash.Sha256;

@@ -1,5 +1,6 @@
 package io.weir.policy.cache.disk;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,5 +257,159 @@ public final class DiskLog implements AutoCloseable {
         inOrder.clear();
         byNumber.clear();
         lockFile.close();
+    }
+
+    /**
+     * A log record: a 28-byte header with the lengths, metadata read at startup, and a body read on demand. Each part has a
+     * checksum, so that a corrupt length is never used.
+     */
+    private static final class DiskRecord {
+        static final int HEADER = 28;
+        private static final int MAGIC = 0x57434C31;
+        private static final int KIND = 4;
+        private static final int META = 8;
+        private static final int BODY = 12;
+        private static final int HEADER_SUM = 16;
+        private static final int META_SUM = 20;
+        private static final int BODY_SUM = 24;
+
+        private DiskRecord() {}
+
+        static ByteBuffer header(int kind, byte[] meta, ByteBuffer[] body) {
+            ByteBuffer header = ByteBuffer.allocate(HEADER);
+            int length = 0;
+            for (ByteBuffer part : body) {
+                length += part.remaining();
+            }
+            header.putInt(0, MAGIC).putInt(KIND, kind).putInt(META, meta.length).putInt(BODY, length);
+            header.putInt(HEADER_SUM, sum(header.slice(0, HEADER_SUM)));
+            header.putInt(META_SUM, sum(ByteBuffer.wrap(meta)));
+            header.putInt(BODY_SUM, sum(body));
+            return header;
+        }
+
+        private static int sum(ByteBuffer... parts) {
+            CRC32C sum = new CRC32C();
+            for (ByteBuffer part : parts) {
+                sum.update(part.duplicate());
+            }
+            return (int) sum.getValue();
+        }
+
+        /** Null if the header is invalid. */
+        static @Nullable Header read(ByteBuffer from) {
+            boolean good = from.remaining() == HEADER
+                    && from.getInt(0) == MAGIC
+                    && from.getInt(META) >= 0
+                    && from.getInt(BODY) >= 0
+                    && sum(from.slice(0, HEADER_SUM)) == from.getInt(HEADER_SUM);
+            return good
+                    ? new Header(
+                            from.getInt(KIND),
+                            from.getInt(META),
+                            from.getInt(BODY),
+                            from.getInt(META_SUM),
+                            from.getInt(BODY_SUM))
+                    : null;
+        }
+
+        /** @param meta a length, like {@code body} */
+        record Header(int kind, int meta, int body, int metaSum, int bodySum) {
+            long length() {
+                return (long) HEADER + meta + body;
+            }
+
+            boolean isMeta(byte[] bytes) {
+                return sum(ByteBuffer.wrap(bytes)) == metaSum;
+            }
+
+            boolean isBody(byte[] bytes) {
+                return sum(ByteBuffer.wrap(bytes)) == bodySum;
+            }
+        }
+    }
+
+    /** A file of the log. One thread appends, any number read. */
+    private static final class Segment {
+        private final int number;
+        private final Path file;
+        private final FileChannel channel;
+        private long length;
+
+        private Segment(int number, Path file, FileChannel channel, long length) {
+            this.number = number;
+            this.file = file;
+            this.channel = channel;
+            this.length = length;
+        }
+
+        static Path file(Path folder, int number) {
+            return folder.resolve(String.format("%08d.log", number));
+        }
+
+        static Segment create(Path folder, int number) throws IOException {
+            Path file = file(folder, number);
+            FileChannel channel = FileChannel.open(
+                    file,
+                    EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            return new Segment(number, file, channel, 0);
+        }
+
+        static Segment open(Path folder, int number) throws IOException {
+            Path file = file(folder, number);
+            FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+            return new Segment(number, file, channel, channel.size());
+        }
+
+        int number() {
+            return number;
+        }
+
+        long length() {
+            return length;
+        }
+
+        /** Returns the record's offset. */
+        long append(ByteBuffer header, byte[] meta, ByteBuffer[] body) throws IOException {
+            long at = length;
+            ByteBuffer[] parts = new ByteBuffer[body.length + 2];
+            parts[0] = header;
+            parts[1] = ByteBuffer.wrap(meta);
+            System.arraycopy(body, 0, parts, 2, body.length);
+            long left = 0;
+            for (ByteBuffer part : parts) {
+                left += part.remaining();
+            }
+            length += left;
+            channel.position(at);
+            while (left > 0) {
+                left -= channel.write(parts);
+            }
+            return at;
+        }
+
+        /** Null if the range extends beyond the file. */
+        byte @Nullable [] read(long at, int count) throws IOException {
+            if (at + count > channel.size()) {
+                return null;
+            }
+            ByteBuffer bytes = ByteBuffer.allocate(count);
+            while (bytes.hasRemaining()) {
+                if (channel.read(bytes, at + bytes.position()) < 0) {
+                    throw new EOFException(file.toString());
+                }
+            }
+            return bytes.array();
+        }
+
+        void close() throws IOException {
+            channel.close();
+        }
+
+        void delete() throws IOException {
+            channel.close();
+            Files.deleteIfExists(file);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.weir.policy.cache.memory;
 import static io.weir.policy.cache.memory.Slabs.NONE;
 import static io.weir.policy.cache.memory.Slabs.at;
 
+import io.weir.policy.cache.memory.Slabs.Block;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

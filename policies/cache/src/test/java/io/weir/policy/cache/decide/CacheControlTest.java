@@ -2,6 +2,8 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.policy.cache.decide.CacheControl.TargetedControl;
+import io.weir.policy.cache.decide.Selecting.AcceptedCodings;
 import io.weir.protocol.http.value.HttpDate;
 import java.util.Random;
 import java.util.Set;

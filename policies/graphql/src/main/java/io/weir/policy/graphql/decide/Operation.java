@@ -68,4 +68,13 @@ public record Operation(
             return before;
         }
     }
+
+    /** A fragment includes itself, which would make the query infinite. */
+    public static final class CircularFragments extends Exception {
+        private static final long serialVersionUID = 1;
+
+        CircularFragments() {
+            super("a fragment contains itself", null, false, false);
+        }
+    }
 }

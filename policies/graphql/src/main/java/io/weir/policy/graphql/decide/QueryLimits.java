@@ -2,6 +2,7 @@ package io.weir.policy.graphql.decide;
 
 import io.weir.policy.graphql.decide.Selection.Field;
 import io.weir.policy.graphql.decide.Selection.Fragment;
+import io.weir.policy.graphql.decide.Selection.Items;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.weir.policy.graphql.decide;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +36,47 @@ public record Selection(List<Field> fields, List<Fragment> fragments) {
 
         Selection selection() {
             return selection.get();
+        }
+    }
+
+    /**
+     * The number of items requested from a field.
+     *
+     * @param fixed the largest literal in the query; 1 if none
+     * @param variables variables that also set the count
+     */
+    public record Items(long fixed, List<Variable> variables) {
+        public static final Items ONE = new Items(1, List.of());
+
+        public Items {
+            variables = List.copyOf(variables);
+        }
+
+        /**
+         * A query variable.
+         *
+         * @param number whether it is the count itself, rather than a value that may contain one
+         */
+        public record Variable(String name, boolean number) {}
+
+        /** A request's variable values. */
+        public interface Given {
+            /** The item count in the variable; 0 if it has none, negative if the variable is absent. */
+            long items(Variable variable);
+        }
+
+        /**
+         * At least 1.
+         *
+         * @param standing item counts from variable defaults, by name
+         */
+        long of(Given given, Map<String, Long> standing) {
+            long most = fixed;
+            for (Variable variable : variables) {
+                long items = given.items(variable);
+                most = Math.max(most, items < 0 ? standing.getOrDefault(variable.name(), 1L) : items);
+            }
+            return Math.max(1, most);
         }
     }
 }

@@ -4,7 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.policy.transform.Transform;
+import io.weir.policy.transform.Transform.Types;
+import io.weir.policy.transform.format.Records.ItemReader;
+import io.weir.policy.transform.format.TextBytes.XmlText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -117,6 +121,209 @@ public final class CsvCodec implements Codec {
                 out.append(text);
             } else {
                 out.append('"').append(text.replace("\"", "\"\"")).append('"');
+            }
+        }
+    }
+
+    /** Converts CSV rows to objects, named by the header row. One per body. */
+    private static final class CsvItems implements ItemReader {
+        private static final int MAX_COLUMNS = 1_000;
+        private static final String SEPARATOR = "sep=";
+
+        /** The cost of an object, counted in values. */
+        private static final int OF_A_RECORD = 4;
+
+        /** Every row repeats all names, so a long name and many short rows could exhaust memory. */
+        private static final long MAX_NAMED = 8L << 20;
+
+        /** When streaming, names may additionally take this multiple of the input size. */
+        private static final int TIMES = 64;
+
+        private final Transform.Csv form;
+        private char delimiter;
+        private List<String> names = List.of();
+        /** Includes trailing unnamed columns, which spreadsheets write for cleared ones. */
+        private int columns;
+
+        private long namesLength;
+        private long named;
+        private long mostNamed = MAX_NAMED;
+        private int line = 1;
+
+        CsvItems(Transform.Csv form) {
+            this.form = form;
+            this.delimiter = form.delimiter();
+        }
+
+        @Override
+        public List<JsonNode> read(byte[] piece) throws BodyFault {
+            mostNamed += (long) TIMES * piece.length;
+            return objects(names.isEmpty() ? XmlText.decode(piece, "") : TextBytes.utf8(piece, ""));
+        }
+
+        /** @param all whole records */
+        List<JsonNode> objects(String all) throws BodyFault {
+            String text = names.isEmpty() ? withoutDelimiter(all) : all;
+            CsvRecords records = new CsvRecords(text, delimiter, MAX_COLUMNS, line);
+            List<JsonNode> objects = new ArrayList<>();
+            List<String> values = new ArrayList<>();
+            while (records.next(values)) {
+                if (names.isEmpty()) {
+                    name(values);
+                    continue;
+                }
+                if (values.size() != names.size() && !isPadded(values)) {
+                    throw BodyFault.malformed(
+                            "Line " + records.line() + " has " + values.size() + " fields, not " + names.size());
+                }
+                if ((objects.size() + 1L) * (names.size() + OF_A_RECORD) > TreeBuilder.MAX_VALUES) {
+                    throw TreeBuilder.tooMany();
+                }
+                named += namesLength;
+                if (named > mostNamed) {
+                    throw BodyFault.malformed(
+                            "The column names have more than " + mostNamed + " characters over all records");
+                }
+                objects.add(object(values));
+            }
+            line = records.line();
+            return objects;
+        }
+
+        /** Handles the {@code sep=;} first line that spreadsheets use. */
+        private String withoutDelimiter(String text) {
+            int end = SEPARATOR.length() + 1;
+            boolean told = text.startsWith(SEPARATOR)
+                    && text.length() >= end
+                    && (text.length() == end || text.charAt(end) == '\r' || text.charAt(end) == '\n');
+            if (told) {
+                delimiter = text.charAt(SEPARATOR.length());
+            }
+            return told ? text.substring(end) : text;
+        }
+
+        /** Whether all unnamed columns are empty. */
+        private boolean isPadded(List<String> values) {
+            return values.size() == columns
+                    && values.subList(names.size(), columns).stream().allMatch(String::isEmpty);
+        }
+
+        private void name(List<String> fields) throws BodyFault {
+            columns = fields.size();
+            while (fields.size() > 1 && fields.get(fields.size() - 1).isEmpty()) {
+                fields.remove(fields.size() - 1);
+            }
+            if (fields.stream().distinct().count() != fields.size() || fields.contains("")) {
+                throw BodyFault.malformed("The header row has a duplicate or empty name");
+            }
+            names = List.copyOf(fields);
+            namesLength = names.stream().mapToLong(String::length).sum();
+        }
+
+        private ObjectNode object(List<String> values) {
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            for (int i = 0; i < names.size(); i++) {
+                String text = values.get(i);
+                object.set(
+                        names.get(i), form.types() == Types.INFERRED ? Inference.value(text) : TextNode.valueOf(text));
+            }
+            return object;
+        }
+
+        @Override
+        public void end() throws BodyFault {
+            if (names.isEmpty()) {
+                throw BodyFault.malformed("The body has no header row");
+            }
+        }
+
+        /** Iterates over the records of a CSV text. Single use. */
+        private static final class CsvRecords {
+            private final String text;
+            private final char delimiter;
+            private final int mostFields;
+            private int at;
+            private int line;
+            private int begun;
+
+            /** @param line the 1-based line number of the text's start */
+            CsvRecords(String text, char delimiter, int mostFields, int line) {
+                this.text = text;
+                this.delimiter = delimiter;
+                this.mostFields = mostFields;
+                this.line = line;
+                this.begun = line;
+            }
+
+            /** The line of the last record, or of the end once the text is exhausted. */
+            int line() {
+                return begun;
+            }
+
+            /** Returns false at the end. Skips empty lines. */
+            boolean next(List<String> fields) throws BodyFault {
+                fields.clear();
+                while (at < text.length() && isEnd(text.charAt(at))) {
+                    endLine();
+                }
+                begun = line;
+                if (at >= text.length()) {
+                    return false;
+                }
+                boolean more = true;
+                while (more) {
+                    fields.add(at < text.length() && text.charAt(at) == '"' ? quoted() : plain());
+                    if (fields.size() > mostFields) {
+                        throw BodyFault.malformed("A record has more than " + mostFields + " fields");
+                    }
+                    more = at < text.length() && text.charAt(at) == delimiter;
+                    if (more) {
+                        at++;
+                    } else if (at < text.length()) {
+                        endLine();
+                    }
+                }
+                return true;
+            }
+
+            private static boolean isEnd(char c) {
+                return c == '\r' || c == '\n';
+            }
+
+            private void endLine() {
+                at += text.startsWith("\r\n", at) ? 2 : 1;
+                line++;
+            }
+
+            private String plain() throws BodyFault {
+                int start = at;
+                while (at < text.length() && text.charAt(at) != delimiter && !isEnd(text.charAt(at))) {
+                    if (text.charAt(at) == '"') {
+                        throw BodyFault.malformed("Line " + line + " has a quote within a field that is not quoted");
+                    }
+                    at++;
+                }
+                return text.substring(start, at);
+            }
+
+            private String quoted() throws BodyFault {
+                StringBuilder field = new StringBuilder();
+                at++;
+                while (at < text.length()) {
+                    char c = text.charAt(at++);
+                    if (c != '"') {
+                        field.append(c);
+                        line += c == '\n' ? 1 : 0;
+                    } else if (at < text.length() && text.charAt(at) == '"') {
+                        field.append('"');
+                        at++;
+                    } else if (at >= text.length() || text.charAt(at) == delimiter || isEnd(text.charAt(at))) {
+                        return field.toString();
+                    } else {
+                        throw BodyFault.malformed("Line " + line + " has something after a closing quote");
+                    }
+                }
+                throw BodyFault.malformed("A quote is not closed");
             }
         }
     }

@@ -2,10 +2,18 @@ package io.weir.policy.transform.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.weir.config.json.JsonEncoding;
 import io.weir.policy.transform.Transform.Types;
+import io.weir.protocol.http.value.QueryParameter;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -95,6 +103,126 @@ public final class FormCodec implements Codec {
                 }
             }
             return true;
+        }
+    }
+
+    /** Parses a form into a tree. Single use. */
+    private static final class FormReader {
+        private static final int MAX_FIELDS = 10_000;
+
+        private final Types types;
+        private final int depth;
+
+        FormReader(Types types, int depth) {
+            this.types = types;
+            this.depth = depth;
+        }
+
+        /** A node under construction. It has values or children, never both. */
+        private static final class Node {
+            final List<JsonNode> values = new ArrayList<>(1);
+            final Map<String, Node> below = new LinkedHashMap<>();
+            boolean items;
+        }
+
+        JsonNode read(String text) throws BodyFault {
+            if (JsonEncoding.isSentAsForm(text)) {
+                throw BodyFault.malformed(JsonEncoding.SENT_AS_FORM);
+            }
+            Node root = new Node();
+            int fields = 0;
+            for (QueryParameter field : QueryParameter.in(text)) {
+                if (!field.isEmpty() && ++fields > MAX_FIELDS) {
+                    throw BodyFault.malformed("The body has more than " + MAX_FIELDS + " fields");
+                }
+                if (!field.isEmpty()) {
+                    put(root, path(decoded(field.name())), decoded(field.value()));
+                }
+            }
+            return object(root);
+        }
+
+        private static String decoded(String text) throws BodyFault {
+            try {
+                String decoded = URLDecoder.decode(text, StandardCharsets.UTF_8);
+                if (decoded.indexOf('\ufffd') >= 0 && !text.contains("%EF%BF%BD") && !text.contains("\ufffd")) {
+                    throw BodyFault.malformed("A field is not UTF-8");
+                }
+                return decoded;
+            } catch (IllegalArgumentException e) {
+                throw BodyFault.malformed("A field has invalid percent-encoding");
+            }
+        }
+
+        /** Splits {@code a[b][]} into "a", "b" and "". */
+        private List<String> path(String name) throws BodyFault {
+            List<String> path = new ArrayList<>(2);
+            int open = name.indexOf('[');
+            path.add(open < 0 ? name : name.substring(0, open));
+            int at = open < 0 ? name.length() : open;
+            while (at < name.length()) {
+                int close = name.indexOf(']', at);
+                if (name.charAt(at) != '[' || close < 0) {
+                    throw BodyFault.malformed("A name has unbalanced brackets");
+                }
+                path.add(name.substring(at + 1, close));
+                at = close + 1;
+                if (path.size() > depth) {
+                    throw TreeBuilder.tooDeep(depth);
+                }
+            }
+            if (name.indexOf(']') >= 0 && open < 0) {
+                throw BodyFault.malformed("A name has unbalanced brackets");
+            }
+            return path;
+        }
+
+        private void put(Node root, List<String> path, String text) throws BodyFault {
+            Node node = root;
+            boolean append = path.size() > 1 && path.get(path.size() - 1).isEmpty();
+            for (String name : append ? path.subList(0, path.size() - 1) : path) {
+                if (node != root && name.isEmpty()) {
+                    throw BodyFault.malformed("A name continues after [], where an index is required");
+                }
+                if (!node.values.isEmpty()) {
+                    throw mixed();
+                }
+                node = node.below.computeIfAbsent(name, missing -> new Node());
+            }
+            if (!node.below.isEmpty()) {
+                throw mixed();
+            }
+            node.items |= append;
+            node.values.add(types == Types.INFERRED ? Inference.value(text) : TextNode.valueOf(text));
+        }
+
+        private static BodyFault mixed() {
+            return BodyFault.malformed("A name is used for both a value and an object");
+        }
+
+        private static JsonNode value(Node node) {
+            if (node.below.isEmpty()) {
+                boolean one = node.values.size() == 1 && !node.items;
+                return one
+                        ? node.values.get(0)
+                        : JsonNodeFactory.instance.arrayNode().addAll(node.values);
+            }
+            int next = 0;
+            for (String name : node.below.keySet()) {
+                if (!name.equals(String.valueOf(next))) {
+                    return object(node);
+                }
+                next++;
+            }
+            ArrayNode items = JsonNodeFactory.instance.arrayNode();
+            node.below.values().forEach(item -> items.add(value(item)));
+            return items;
+        }
+
+        private static ObjectNode object(Node node) {
+            ObjectNode object = JsonNodeFactory.instance.objectNode();
+            node.below.forEach((name, below) -> object.set(name, value(below)));
+            return object;
         }
     }
 }

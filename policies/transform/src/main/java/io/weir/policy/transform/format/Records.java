@@ -1,6 +1,8 @@
 package io.weir.policy.transform.format;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,5 +204,14 @@ public final class Records {
             throw BodyFault.malformed("The body is truncated");
         }
         return null;
+    }
+
+    /** Parses items from the pieces that {@link Records} produces. One per body; not thread-safe. */
+    public interface ItemReader {
+        /** The items in a piece; may be empty. */
+        List<JsonNode> read(byte[] piece) throws BodyFault;
+
+        /** Signals the end of the input. */
+        default void end() throws BodyFault {}
     }
 }

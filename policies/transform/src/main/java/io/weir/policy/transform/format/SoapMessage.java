@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.SoapVersion;
+import io.weir.policy.transform.format.TextBytes.XmlText;
+import io.weir.policy.transform.format.XmlCodec.XmlReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
+import io.weir.policy.transform.format.XmlElement.XmlNames;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Map;

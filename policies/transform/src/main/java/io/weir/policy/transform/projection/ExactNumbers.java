@@ -2,6 +2,7 @@ package io.weir.policy.transform.projection;
 
 import com.dashjoin.jsonata.Functions;
 import com.dashjoin.jsonata.Jsonata.JFunction;
+import io.weir.policy.transform.projection.Projection.JsonValue;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;

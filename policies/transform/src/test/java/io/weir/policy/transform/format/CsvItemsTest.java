@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weir.policy.transform.Transform;
+import io.weir.policy.transform.format.Records.ItemReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weir.policy.transform.projection.Projection.ProjectionFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
