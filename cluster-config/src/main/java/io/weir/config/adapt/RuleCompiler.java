@@ -77,7 +77,7 @@ final class RuleCompiler {
         } else if (rule instanceof AdaptationRule.SetValue set) {
             return put(set.at(), set.json(), false);
         } else if (rule instanceof AdaptationRule.Compute compute) {
-            return new Composed(compute.at(), compute.template());
+            return new ComputeRule(compute.at(), compute.template());
         } else if (rule instanceof AdaptationRule.Convert convert) {
             return replace(convert.at(), new Rule.Conversion(convert.to(), convert.at()));
         } else if (rule instanceof AdaptationRule.MapValues map) {

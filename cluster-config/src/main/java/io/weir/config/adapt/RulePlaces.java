@@ -44,14 +44,14 @@ public final class RulePlaces {
 
     /** The locations that a template references; empty if it is malformed. */
     public static List<ValuePlace> read(String template) {
-        return Composed.parts(template).orElse(List.of()).stream()
+        return ComputeRule.parts(template).orElse(List.of()).stream()
                 .flatMap(part -> Optional.ofNullable(part.place()).stream())
                 .toList();
     }
 
     /** Whether the text is a valid {@code compute} template. */
     public static boolean isTemplate(String text) {
-        return Composed.parts(text).isPresent();
+        return ComputeRule.parts(text).isPresent();
     }
 
     /** Whether both locations iterate over the same elements, so that a move between them is well defined. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code compute} rule: builds a string from other values. Immutable. */
-final class Composed implements Rule {
+final class ComputeRule implements Rule {
     private static final int MAX_LENGTH = 65_536;
 
     /** A template part: a literal or a reference to a value. */
@@ -30,10 +30,11 @@ final class Composed implements Rule {
     private final WildcardPointer pointer;
     private final List<Ready> parts;
 
-    Composed(ValuePlace at, String template) {
+    ComputeRule(ValuePlace at, String template) {
         this.at = at;
         this.pointer = WildcardPointer.of(at.inBody() ? at.name() : "");
-        this.parts = parts(template).orElseThrow().stream().map(Composed::ready).toList();
+        this.parts =
+                parts(template).orElseThrow().stream().map(ComputeRule::ready).toList();
     }
 
     private static Ready ready(Part part) {
