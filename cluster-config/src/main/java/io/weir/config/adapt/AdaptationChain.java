@@ -1,7 +1,7 @@
 package io.weir.config.adapt;
 
-import io.weir.config.adapt.Message.Operation;
-import io.weir.config.adapt.RuleCompiler.ReadyRule;
+import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.RuleCompiler.GuardedRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.Api.Adaptation;
 import java.io.Serial;
@@ -20,11 +20,11 @@ public final class AdaptationChain {
     /** @param patches whether the request rules address the operations of a JSON Patch */
     private record Step(
             List<PathText.Choice> paths,
-            List<ReadyRule> request,
+            List<GuardedRule> request,
             boolean patches,
-            List<ReadyRule> response,
-            List<ReadyRule> errors) {
-        List<ReadyRule> answer(int status) {
+            List<GuardedRule> response,
+            List<GuardedRule> errors) {
+        List<GuardedRule> answer(int status) {
             return status < ERROR ? response : errors;
         }
     }
@@ -58,9 +58,9 @@ public final class AdaptationChain {
         return new AdaptationChain(adaptations);
     }
 
-    private static boolean reads(List<ReadyRule> rules, Operation operation) {
-        for (ReadyRule rule : rules) {
-            if (rule.ofBody() && rule.when().holds(operation)) {
+    private static boolean reads(List<GuardedRule> rules, VersionOperation operation) {
+        for (GuardedRule rule : rules) {
+            if (rule.usesBody() && rule.when().matches(operation)) {
                 return true;
             }
         }
@@ -73,13 +73,13 @@ public final class AdaptationChain {
     }
 
     /** Whether a rule may need the request body. The path is ignored for later versions, where it may depend on the body. */
-    public boolean readsRequest(Operation operation) {
+    public boolean readsRequest(VersionOperation operation) {
         if (reads(steps.get(0).request, operation)) {
             return true;
         }
         for (Step step : steps.subList(1, steps.size())) {
-            for (ReadyRule rule : step.request) {
-                if (rule.ofBody() && rule.when().isForMethod(operation)) {
+            for (GuardedRule rule : step.request) {
+                if (rule.usesBody() && rule.when().isForMethod(operation)) {
                     return true;
                 }
             }
@@ -93,10 +93,10 @@ public final class AdaptationChain {
      *
      * @param operations {@link Message#operations} of the request
      */
-    public boolean readsAnswer(List<Operation> operations, int status) {
+    public boolean readsAnswer(List<VersionOperation> operations, int status) {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
-            Operation operation = operations.get(i);
+            VersionOperation operation = operations.get(i);
             boolean reads = steps.size() > 1
                     ? reads(step.response, operation) || reads(step.errors, operation)
                     : reads(step.answer(status), operation);
@@ -108,18 +108,18 @@ public final class AdaptationChain {
     }
 
     /** Converts a request from the first version to the last. */
-    public void request(Message message) throws NotAdaptable {
+    public void request(Message message) throws AdaptationException {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             if (i > 0) {
                 message.next();
             }
-            Operation operation = message.operation();
+            VersionOperation operation = message.operation();
             if (!step.patches && message.isJsonPatch() && reads(step.request, operation)) {
-                throw new NotAdaptable(NotAdaptable.Cause.JSON_PATCH, "the body is a JSON Patch");
+                throw new AdaptationException(AdaptationException.Cause.JSON_PATCH, "the body is a JSON Patch");
             }
             message.pathText().begin(step.paths, operation);
-            for (ReadyRule rule : step.request) {
+            for (GuardedRule rule : step.request) {
                 rule.apply(message, operation);
             }
             message.pathText().end();
@@ -127,27 +127,27 @@ public final class AdaptationChain {
     }
 
     /** Converts a response from the last version to the first. */
-    public void answer(Message message) throws NotAdaptable {
+    public void answer(Message message) throws AdaptationException {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);
-            for (ReadyRule rule : step.answer(message.status())) {
+            for (GuardedRule rule : step.answer(message.status())) {
                 rule.apply(message, message.operations().get(i));
             }
         }
     }
 
     /** A message cannot be represented in the other version. Reports the cause and location, never the value. */
-    public static final class NotAdaptable extends Exception {
+    public static final class AdaptationException extends Exception {
         @Serial
         private static final long serialVersionUID = 1L;
 
         private final Cause cause;
 
-        NotAdaptable(String message) {
+        AdaptationException(String message) {
             this(Cause.VALUE, message);
         }
 
-        NotAdaptable(Cause cause, String message) {
+        AdaptationException(Cause cause, String message) {
             super(message, null, false, false);
             this.cause = cause;
         }

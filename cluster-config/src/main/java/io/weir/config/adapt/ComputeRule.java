@@ -2,9 +2,9 @@ package io.weir.config.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.Rule.ParameterPlace;
-import io.weir.config.adapt.WildcardPointer.Slot;
+import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,16 +19,17 @@ final class ComputeRule implements Rule {
     record Part(@Nullable String text, @Nullable ValuePlace place) {}
 
     /** A compiled part; at most one of {@code pointer} and {@code spot} is set. */
-    private record Ready(@Nullable String text, @Nullable WildcardPointer pointer, @Nullable ParameterPlace spot) {
+    private record CompiledPart(
+            @Nullable String text, @Nullable WildcardPointer pointer, @Nullable ParameterPlace spot) {
         /** The slot that the pointer is relative to. */
-        Slot from(Message message, Slot base) {
-            return pointer == null || pointer.isSingle() ? new Slot.Root(message) : base;
+        JsonSlot from(Message message, JsonSlot base) {
+            return pointer == null || pointer.isSingle() ? new JsonSlot.Root(message) : base;
         }
     }
 
     private final ValuePlace at;
     private final WildcardPointer pointer;
-    private final List<Ready> parts;
+    private final List<CompiledPart> parts;
 
     ComputeRule(ValuePlace at, String template) {
         this.at = at;
@@ -37,14 +38,14 @@ final class ComputeRule implements Rule {
                 parts(template).orElseThrow().stream().map(ComputeRule::ready).toList();
     }
 
-    private static Ready ready(Part part) {
+    private static CompiledPart ready(Part part) {
         ValuePlace place = part.place;
         if (place == null) {
-            return new Ready(part.text, null, null);
+            return new CompiledPart(part.text, null, null);
         }
         return place.inBody()
-                ? new Ready(null, WildcardPointer.of(place.name()), null)
-                : new Ready(null, null, new ParameterPlace(place));
+                ? new CompiledPart(null, WildcardPointer.of(place.name()), null)
+                : new CompiledPart(null, null, new ParameterPlace(place));
     }
 
     /** Empty if the template is malformed. */
@@ -76,13 +77,14 @@ final class ComputeRule implements Rule {
     }
 
     @Override
-    public void apply(Message message) throws NotAdaptable {
+    public void apply(Message message) throws AdaptationException {
         if (!at.inBody()) {
             ParameterPlace spot = new ParameterPlace(at);
-            Optional<JsonNode> text = spot.takes(message) ? text(message, new Slot.Root(message)) : Optional.empty();
+            Optional<JsonNode> text =
+                    spot.takes(message) ? text(message, new JsonSlot.Root(message)) : Optional.empty();
             if (text.isPresent()) {
                 spot.put(message, text.get());
-                use(message, new Slot.Root(message));
+                use(message, new JsonSlot.Root(message));
             }
         } else if (message.body() != null) {
             pointer.visit(message, base -> {
@@ -92,38 +94,38 @@ final class ComputeRule implements Rule {
                 }
                 if (text.isPresent() && pointer.put(base, text.get())) {
                     use(message, base);
-                    message.touch();
+                    message.markModified();
                 }
             });
         }
     }
 
-    private void use(Message message, Slot base) {
-        for (Ready part : parts) {
-            Slot slot = part.pointer == null ? null : part.pointer.find(part.from(message, base));
+    private void use(Message message, JsonSlot base) {
+        for (CompiledPart part : parts) {
+            JsonSlot slot = part.pointer == null ? null : part.pointer.find(part.from(message, base));
             if (slot != null) {
-                message.use(slot);
+                message.markUsed(slot);
             }
         }
     }
 
     /** Empty if an input is missing. */
-    private Optional<JsonNode> text(Message message, Slot base) throws NotAdaptable {
+    private Optional<JsonNode> text(Message message, JsonSlot base) throws AdaptationException {
         StringBuilder text = new StringBuilder();
         boolean whole = true;
-        for (Ready part : parts) {
+        for (CompiledPart part : parts) {
             if (part.text != null) {
                 text.append(part.text);
                 continue;
             }
             JsonNode value = value(part, message, base);
-            if (value == null || !Values.isSingle(value)) {
+            if (value == null || !Values.isScalar(value)) {
                 whole = false;
                 continue;
             }
             text.append(Values.text(value));
             if (text.length() > MAX_LENGTH) {
-                throw new NotAdaptable("the value computed for " + at + " is too long");
+                throw new AdaptationException("the value computed for " + at + " is too long");
             }
         }
         if (!whole && message.isPartial()) {
@@ -133,27 +135,27 @@ final class ComputeRule implements Rule {
     }
 
     /** Rejects a partial update that would change one input and leave the computed string stale. */
-    private void checkNone(Message message, Slot base) throws NotAdaptable {
+    private void checkNone(Message message, JsonSlot base) throws AdaptationException {
         boolean any = false;
         boolean all = true;
-        for (Ready part : parts) {
+        for (CompiledPart part : parts) {
             WildcardPointer from = part.pointer;
             if (from != null) {
-                Slot slot = part.from(message, base);
+                JsonSlot slot = part.from(message, base);
                 JsonNode value = from.value(slot);
                 any |= value != null || from.isCleared(slot, null);
                 // Array elements are sent whole, so a missing member is absent, not unchanged.
-                all &= !from.isSingle() || value != null && Values.isSingle(value);
+                all &= !from.isSingle() || value != null && Values.isScalar(value);
             } else if (part.spot != null) {
                 all &= part.spot.get(message) != null;
             }
         }
         if (any && !all) {
-            throw new NotAdaptable(at + " cannot be computed: some of its inputs are missing");
+            throw new AdaptationException(at + " cannot be computed: some of its inputs are missing");
         }
     }
 
-    private @Nullable JsonNode value(Ready part, Message message, Slot base) throws NotAdaptable {
+    private @Nullable JsonNode value(CompiledPart part, Message message, JsonSlot base) throws AdaptationException {
         if (part.spot != null) {
             return part.spot.get(message);
         }

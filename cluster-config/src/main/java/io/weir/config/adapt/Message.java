@@ -3,8 +3,8 @@ package io.weir.config.adapt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.WildcardPointer.Slot;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
 import java.util.ArrayList;
@@ -24,14 +24,14 @@ public final class Message {
     /** Limit on values copied per message. Rules that copy their own copies could exhaust memory. */
     private static final int MAX_COPIED = 1_000_000;
 
-    private final List<Operation> operations;
-    private final Function<String, @Nullable String> came;
+    private final List<VersionOperation> operations;
+    private final Function<String, @Nullable String> originalHeaders;
     private final Map<String, Optional<String>> fields = new LinkedHashMap<>();
     private final boolean mayGetBody;
     private final QueryText query;
     private final PathText path;
     private @Nullable JsonNode body;
-    private boolean touched;
+    private boolean modified;
     private int status;
     private int copied;
     private boolean unread;
@@ -39,7 +39,7 @@ public final class Message {
     private @Nullable Map<JsonNode, Set<String>> used;
 
     private Message(
-            List<Operation> operations,
+            List<VersionOperation> operations,
             Function<String, @Nullable String> came,
             boolean mayGetBody,
             QueryText query,
@@ -47,7 +47,7 @@ public final class Message {
             @Nullable JsonNode body,
             int status) {
         this.operations = operations;
-        this.came = came;
+        this.originalHeaders = came;
         this.mayGetBody = mayGetBody;
         this.query = query;
         this.path = path;
@@ -62,18 +62,18 @@ public final class Message {
      * @param mayGetBody whether moving a parameter may create a body
      */
     public static Message request(
-            Operation operation,
+            VersionOperation operation,
             String query,
             Function<String, @Nullable String> fields,
             @Nullable JsonNode body,
             boolean mayGetBody) {
-        List<Operation> operations = new ArrayList<>(List.of(operation));
+        List<VersionOperation> operations = new ArrayList<>(List.of(operation));
         return new Message(
                 operations, fields, mayGetBody, new QueryText(query), new PathText(operation.path()), body, 0);
     }
 
     /** A request with a non-JSON body. Only rules that do not need the body can run. */
-    public static Message unread(Operation operation, String query, Function<String, @Nullable String> fields) {
+    public static Message unread(VersionOperation operation, String query, Function<String, @Nullable String> fields) {
         Message message = request(operation, query, fields, null, false);
         message.unread = true;
         return message;
@@ -85,7 +85,7 @@ public final class Message {
      * @param operations {@link #operations} of the request
      */
     public static Message answer(
-            List<Operation> operations,
+            List<VersionOperation> operations,
             int status,
             Function<String, @Nullable String> fields,
             @Nullable JsonNode body) {
@@ -93,7 +93,7 @@ public final class Message {
     }
 
     /** The request's operation in each version it has passed, starting with the client's. */
-    public List<Operation> operations() {
+    public List<VersionOperation> operations() {
         return operations;
     }
 
@@ -103,8 +103,8 @@ public final class Message {
     }
 
     /** Whether the body was modified. */
-    public boolean isTouched() {
-        return touched;
+    public boolean isModified() {
+        return modified;
     }
 
     /** 0 for a request. */
@@ -128,7 +128,7 @@ public final class Message {
     }
 
     /** The operation in the version whose rules are running. */
-    Operation operation() {
+    VersionOperation operation() {
         return operations.get(operations.size() - 1);
     }
 
@@ -146,9 +146,9 @@ public final class Message {
     }
 
     /** Must be called before a rule accesses the body. */
-    void checkReadable() throws NotAdaptable {
+    void checkReadable() throws AdaptationException {
         if (unread) {
-            throw new NotAdaptable(NotAdaptable.Cause.MEDIA_TYPE, "the body is not valid JSON");
+            throw new AdaptationException(AdaptationException.Cause.MEDIA_TYPE, "the body is not valid JSON");
         }
     }
 
@@ -162,17 +162,17 @@ public final class Message {
     }
 
     /** Records that the value was used to produce another. */
-    void use(Slot slot) {
-        if (isRequest() && slot instanceof Slot.Member member) {
+    void markUsed(JsonSlot slot) {
+        if (isRequest() && slot instanceof JsonSlot.Member member) {
             Map<JsonNode, Set<String>> all = used == null ? new IdentityHashMap<>() : used;
             used = all;
             all.computeIfAbsent(member.object(), object -> new HashSet<>()).add(member.name());
         }
     }
 
-    boolean isUsed(Slot slot) {
+    boolean isUsed(JsonSlot slot) {
         Map<JsonNode, Set<String>> all = used;
-        return !(slot instanceof Slot.Member member)
+        return !(slot instanceof JsonSlot.Member member)
                 || all != null && all.getOrDefault(member.object(), Set.of()).contains(member.name());
     }
 
@@ -188,7 +188,7 @@ public final class Message {
     String field(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         Optional<String> own = fields.get(lower);
-        return own == null ? came.apply(lower) : own.orElse(null);
+        return own == null ? originalHeaders.apply(lower) : own.orElse(null);
     }
 
     void field(String name, Optional<String> value) {
@@ -201,7 +201,7 @@ public final class Message {
 
     void replace(JsonNode newBody) {
         body = newBody;
-        touched = true;
+        modified = true;
     }
 
     /** Replaces the body with an empty object. */
@@ -209,23 +209,23 @@ public final class Message {
         replace(JsonNodeFactory.instance.objectNode());
     }
 
-    void touch() {
-        touched = true;
+    void markModified() {
+        modified = true;
     }
 
     /** Whether a parameter can be moved into the body. */
-    boolean takesIntoBody() {
+    boolean acceptsBodyValue() {
         return body != null || mayGetBody || unread;
     }
 
     /** A deep copy, so that locations never share a node. */
-    JsonNode copy(JsonNode value) throws NotAdaptable {
+    JsonNode copy(JsonNode value) throws AdaptationException {
         if (!value.isContainerNode()) {
             return value;
         }
         copied += count(value, MAX_COPIED);
         if (copied > MAX_COPIED) {
-            throw new NotAdaptable("its values are copied too often");
+            throw new AdaptationException("its values are copied too often");
         }
         return value.deepCopy();
     }
@@ -300,19 +300,19 @@ public final class Message {
      * @param path percent-encoded, after the version prefix; empty or starting with a slash
      * @param partial whether the body is a partial update (RFC 7396)
      */
-    public record Operation(String method, String path, boolean partial) {
+    public record VersionOperation(String method, String path, boolean partial) {
         private static final String PATCH = "PATCH";
 
-        public static Operation of(String method, String path) {
-            return new Operation(method, path, method.equals(PATCH));
+        public static VersionOperation of(String method, String path) {
+            return new VersionOperation(method, path, method.equals(PATCH));
         }
 
-        public Operation asPartial() {
-            return new Operation(method, path, true);
+        public VersionOperation asPartial() {
+            return new VersionOperation(method, path, true);
         }
 
-        Operation at(String otherPath) {
-            return new Operation(method, otherPath, partial);
+        VersionOperation at(String otherPath) {
+            return new VersionOperation(method, otherPath, partial);
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.weir.config.adapt;
 
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.Message.Operation;
-import io.weir.config.adapt.RuleCompiler.Condition;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.RuleCompiler.RuleCondition;
 import io.weir.protocol.http.value.PercentEncoding;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ final class PathText {
     private @Nullable PathRule rule;
 
     /** A path rule with its condition. */
-    record Choice(Condition when, PathRule rule) {}
+    record Choice(RuleCondition when, PathRule rule) {}
 
     PathText(String text) {
         this.text = text;
@@ -29,11 +29,11 @@ final class PathText {
     }
 
     /** Selects the first matching rule, if any, and binds its parameters. */
-    void begin(List<Choice> choices, Operation operation) {
+    void begin(List<Choice> choices, VersionOperation operation) {
         parameters.clear();
         rule = null;
         for (Choice choice : choices) {
-            if (choice.when.holds(operation) && choice.rule.matches(text, parameters)) {
+            if (choice.when.matches(operation) && choice.rule.matches(text, parameters)) {
                 rule = choice.rule;
                 return;
             }
@@ -42,7 +42,7 @@ final class PathText {
     }
 
     /** Rewrites the path with the selected rule. */
-    void end() throws NotAdaptable {
+    void end() throws AdaptationException {
         PathRule taken = rule;
         if (taken != null) {
             text = taken.build(parameters);
@@ -52,14 +52,14 @@ final class PathText {
     }
 
     /** The decoded value; empty if the parameter is unbound. */
-    Optional<String> value(String name) throws NotAdaptable {
+    Optional<String> value(String name) throws AdaptationException {
         String raw = parameters.get(name);
         if (raw == null) {
             return Optional.empty();
         }
         Optional<String> decoded = Optional.ofNullable(PercentEncoding.decode(raw, false));
         if (decoded.isEmpty()) {
-            throw new NotAdaptable("path:" + name + " is not a string");
+            throw new AdaptationException("path:" + name + " is not a string");
         }
         return decoded;
     }
@@ -75,14 +75,14 @@ final class PathText {
     }
 
     /** Accepts only values that every server parses as a single segment. */
-    void set(String name, String value) throws NotAdaptable {
+    void set(String name, String value) throws AdaptationException {
         boolean segment = !value.isEmpty()
                 && !value.equals(".")
                 && !value.equals("..")
                 && value.length() <= 1_000
                 && value.chars().allMatch(c -> c > ' ' && c != 0x7f && "/\\%".indexOf(c) < 0);
         if (!segment) {
-            throw new NotAdaptable("the value for path:" + name + " is not a valid path segment");
+            throw new AdaptationException("the value for path:" + name + " is not a valid path segment");
         }
         parameters.put(name, PercentEncoding.encode(value, PercentEncoding.SEGMENT));
     }
@@ -143,7 +143,7 @@ final class PathText {
             return Arrays.asList(to).contains("{" + name + "}");
         }
 
-        String build(Map<String, String> parameters) throws NotAdaptable {
+        String build(Map<String, String> parameters) throws AdaptationException {
             StringBuilder path = new StringBuilder();
             for (String segment : to) {
                 if (segment.equals(REST)) {
@@ -151,7 +151,7 @@ final class PathText {
                 } else if (isParameter(segment)) {
                     String value = parameters.get(name(segment));
                     if (value == null) {
-                        throw new NotAdaptable("path:" + name(segment) + " is missing");
+                        throw new AdaptationException("path:" + name(segment) + " is missing");
                     }
                     path.append('/').append(value);
                 } else {

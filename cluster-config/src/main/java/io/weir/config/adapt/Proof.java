@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.json.JsonPointer;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.Form;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Proof {
     private static final int ELEMENTS = 2;
     private static final int OK = 200;
-    private static final Operation POST = Operation.of("POST", "");
+    private static final VersionOperation POST = VersionOperation.of("POST", "");
 
     private final Adaptation adaptation;
     private final AdaptationChain chain;
@@ -35,15 +35,16 @@ public final class Proof {
     }
 
     /** Describes the failure; empty if the example passes. */
-    public Optional<String> of(Adaptation.Example example) {
+    public Optional<String> checkExample(Adaptation.Example example) {
         JsonNode body = JsonBody.constant(example.body());
         try {
-            Operation operation = Operation.of(example.method(), example.path().equals("/") ? "" : example.path());
+            VersionOperation operation =
+                    VersionOperation.of(example.method(), example.path().equals("/") ? "" : example.path());
             Message message =
                     example.isRequest() ? request(operation, body) : answer(operation, example.status(), body);
             return Difference.of(JsonBody.constant(example.becomes()), message.body())
                     .map(difference -> "does not match the result: " + difference);
-        } catch (NotAdaptable e) {
+        } catch (AdaptationException e) {
             return Optional.of("cannot be adapted: " + e.reason());
         }
     }
@@ -52,39 +53,39 @@ public final class Proof {
      * If the response rules invert the request rules, a body must survive a round trip. Checks the example bodies and
      * one generated from the rules. Returns the failure, or empty.
      */
-    public Optional<String> ofReturn() {
+    public Optional<String> checkRoundTrip() {
         if (!undo(adaptation.request(), adaptation.response())) {
             return Optional.empty();
         }
         for (Adaptation.Example example : adaptation.examples()) {
             Optional<String> wrong =
-                    example.isRequest() ? returned(JsonBody.constant(example.body())) : Optional.empty();
+                    example.isRequest() ? roundTrip(JsonBody.constant(example.body())) : Optional.empty();
             if (wrong.isPresent()) {
                 return wrong;
             }
         }
-        return returned(sample(adaptation.request()));
+        return roundTrip(sample(adaptation.request()));
     }
 
-    private Optional<String> returned(JsonNode body) {
+    private Optional<String> roundTrip(JsonNode body) {
         JsonNode there = body.deepCopy();
         try {
             Message request = request(POST, there);
             JsonNode sent = request.body();
             Message answer = answer(POST, OK, sent == null ? there : sent);
             return Difference.of(body, answer.body());
-        } catch (NotAdaptable e) {
+        } catch (AdaptationException e) {
             return Optional.of(e.reason());
         }
     }
 
-    private Message request(Operation operation, JsonNode body) throws NotAdaptable {
+    private Message request(VersionOperation operation, JsonNode body) throws AdaptationException {
         Message message = Message.request(operation, "", name -> null, body, true);
         chain.request(message);
         return message;
     }
 
-    private Message answer(Operation operation, int status, JsonNode body) throws NotAdaptable {
+    private Message answer(VersionOperation operation, int status, JsonNode body) throws AdaptationException {
         Message message = Message.answer(List.of(operation), status, name -> null, body);
         chain.answer(message);
         return message;
@@ -190,7 +191,7 @@ public final class Proof {
 
     private static boolean isUndone(Map.Entry<String, String> entry, MapValues back) {
         JsonNode to = JsonBody.constant(entry.getValue());
-        String again = Values.isSingle(to) ? back.values().get(Values.text(to)) : null;
+        String again = Values.isScalar(to) ? back.values().get(Values.text(to)) : null;
         JsonNode node = again == null ? null : JsonBody.constant(again);
         return node != null && node.isTextual() && node.asText().equals(entry.getKey());
     }

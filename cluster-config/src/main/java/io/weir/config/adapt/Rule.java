@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.WildcardPointer.Slot;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.config.model.AdaptationRule.Form;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import java.util.ArrayList;
@@ -16,31 +16,31 @@ import org.jspecify.annotations.Nullable;
 
 /** One rule, compiled. Immutable. */
 interface Rule {
-    void apply(Message message) throws NotAdaptable;
+    void apply(Message message) throws AdaptationException;
 
     /** Moves or copies a value within the body, or within each visited element. */
     record BodyMove(WildcardPointer from, WildcardPointer to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
-            if (from.visitsAs(to)) {
+        public void apply(Message message) throws AdaptationException {
+            if (from.hasSamePrefix(to)) {
                 from.visit(message, base -> move(message, base));
             } else {
                 spread(message);
             }
         }
 
-        private void move(Message message, Slot base) throws NotAdaptable {
-            Slot slot = from.find(base);
+        private void move(Message message, JsonSlot base) throws AdaptationException {
+            JsonSlot slot = from.find(base);
             JsonNode value = slot == null ? null : slot.get();
             if (slot == null || value == null) {
                 if (message.isPartial() && from.isCleared(base, to)) {
-                    throw new NotAdaptable(from + " is inside a value that is replaced as a whole");
+                    throw new AdaptationException(from + " is inside a value that is replaced as a whole");
                 }
                 return;
             }
             JsonNode moved = Values.converted(stays ? message.copy(value) : value, as, from);
-            message.use(slot);
-            if (!stays && from.endsThere()) {
+            message.markUsed(slot);
+            if (!stays && from.endsAtPrefix()) {
                 base.set(JsonNodeFactory.instance.objectNode());
             } else if (!stays) {
                 slot.take();
@@ -49,9 +49,9 @@ interface Rule {
         }
 
         /** Copies one value to many locations. A partial update with only one side would make them inconsistent. */
-        private void spread(Message message) throws NotAdaptable {
-            Slot root = new Slot.Root(message);
-            Slot slot = from.find(root);
+        private void spread(Message message) throws AdaptationException {
+            JsonSlot root = new JsonSlot.Root(message);
+            JsonSlot slot = from.find(root);
             JsonNode value = slot == null ? null : slot.get();
             JsonNode converted = value == null ? null : Values.converted(value, as, from);
             int[] places = new int[1];
@@ -63,51 +63,51 @@ interface Rule {
             });
             boolean named = value != null || from.isCleared(root, null) || to.isArrayNamed(message);
             if (message.isPartial() && named && (value == null || places[0] == 0)) {
-                throw new NotAdaptable("only one of " + from + " and " + to + " is present");
+                throw new AdaptationException("only one of " + from + " and " + to + " is present");
             }
             if (slot != null && places[0] > 0) {
-                message.use(slot);
+                message.markUsed(slot);
             }
         }
 
-        private void put(Message message, Slot base, JsonNode value) throws NotAdaptable {
+        private void put(Message message, JsonSlot base, JsonNode value) throws AdaptationException {
             if (message.isPartial()) {
                 to.checkPartial(base);
             }
             if (!to.put(base, value)) {
-                throw new NotAdaptable("a parent of " + to + " is not an object");
+                throw new AdaptationException("a parent of " + to + " is not an object");
             }
-            message.touch();
+            message.markModified();
         }
     }
 
     /** Moves a body value to a parameter. */
-    record Out(WildcardPointer from, ParameterPlace to, boolean stays, Form as) implements Rule {
+    record BodyToParameter(WildcardPointer from, ParameterPlace to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
-            Slot root = new Slot.Root(message);
-            Slot slot = to.takes(message) ? from.find(root) : null;
+        public void apply(Message message) throws AdaptationException {
+            JsonSlot root = new JsonSlot.Root(message);
+            JsonSlot slot = to.takes(message) ? from.find(root) : null;
             JsonNode value = slot == null ? null : slot.get();
             if (message.isPartial() && (value == null ? from.isCleared(root, null) : value.isNull())) {
-                throw new NotAdaptable(from + " is null, but " + to.place() + " must not be null");
+                throw new AdaptationException(from + " is null, but " + to.place() + " must not be null");
             }
             if (slot == null || value == null) {
                 return;
             }
-            message.use(slot);
+            message.markUsed(slot);
             to.put(message, Values.converted(value, as, from));
             if (!stays) {
                 slot.take();
-                message.touch();
+                message.markModified();
             }
         }
     }
 
     /** Moves a parameter into the body. */
-    record In(ParameterPlace from, WildcardPointer to, boolean stays, Form as) implements Rule {
+    record ParameterToBody(ParameterPlace from, WildcardPointer to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
-            JsonNode value = message.takesIntoBody() ? from.get(message) : null;
+        public void apply(Message message) throws AdaptationException {
+            JsonNode value = message.acceptsBodyValue() ? from.get(message) : null;
             if (value == null) {
                 return;
             }
@@ -121,17 +121,17 @@ interface Rule {
                     to.checkPartial(base);
                 }
                 if (!to.put(base, message.copy(converted))) {
-                    throw new NotAdaptable("a parent of " + to + " is not an object");
+                    throw new AdaptationException("a parent of " + to + " is not an object");
                 }
-                message.touch();
+                message.markModified();
             });
         }
     }
 
     /** Moves one parameter to another. */
-    record Across(ParameterPlace from, ParameterPlace to, boolean stays, Form as) implements Rule {
+    record ParameterMove(ParameterPlace from, ParameterPlace to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
+        public void apply(Message message) throws AdaptationException {
             JsonNode value = to.takes(message) ? from.get(message) : null;
             if (value == null) {
                 return;
@@ -146,7 +146,7 @@ interface Rule {
     /** @param onlyWhereNone keeps an existing value */
     record Put(WildcardPointer at, JsonNode value, boolean onlyWhereNone) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
+        public void apply(Message message) throws AdaptationException {
             if (message.body() == null) {
                 return;
             }
@@ -156,7 +156,7 @@ interface Rule {
                     at.checkPartial(base);
                 }
                 if (!there && at.put(base, message.copy(value))) {
-                    message.touch();
+                    message.markModified();
                 }
             });
         }
@@ -165,7 +165,7 @@ interface Rule {
     /** Sets a parameter. */
     record PutParameter(ParameterPlace at, JsonNode value, boolean onlyWhereNone) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
+        public void apply(Message message) throws AdaptationException {
             if (at.takes(message) && (!onlyWhereNone || at.get(message) == null)) {
                 at.put(message, value);
             }
@@ -179,20 +179,21 @@ interface Rule {
         }
 
         @Override
-        public void apply(Message message) throws NotAdaptable {
+        public void apply(Message message) throws AdaptationException {
             for (WildcardPointer one : used) {
                 one.visit(message, base -> {
-                    Slot slot = one.find(base);
+                    JsonSlot slot = one.find(base);
                     JsonNode value = slot == null ? null : slot.get();
                     if (slot != null && value != null && !value.isNull() && !message.isUsed(slot)) {
-                        throw new NotAdaptable(one + " would be lost: the value computed from it lacks other inputs");
+                        throw new AdaptationException(
+                                one + " would be lost: the value computed from it lacks other inputs");
                     }
                 });
             }
             at.visit(message, base -> {
-                Slot slot = at.find(base);
+                JsonSlot slot = at.find(base);
                 if (slot != null && slot.take() != null) {
-                    message.touch();
+                    message.markModified();
                 }
             });
         }
@@ -207,14 +208,14 @@ interface Rule {
 
     /** Changes a value in place. */
     interface Change {
-        JsonNode of(JsonNode value) throws NotAdaptable;
+        JsonNode of(JsonNode value) throws AdaptationException;
     }
 
     record Replace(WildcardPointer at, Change change) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
+        public void apply(Message message) throws AdaptationException {
             at.visit(message, base -> {
-                Slot slot = at.find(base);
+                JsonSlot slot = at.find(base);
                 JsonNode value = slot == null ? null : slot.get();
                 boolean removes = message.isPartial() && at.isSingle() && value != null && value.isNull();
                 if (slot == null || value == null || removes) {
@@ -223,7 +224,7 @@ interface Rule {
                 JsonNode changed = change.of(value);
                 if (!changed.equals(value)) {
                     slot.set(message.copy(changed));
-                    message.touch();
+                    message.markModified();
                 }
             });
         }
@@ -231,7 +232,7 @@ interface Rule {
 
     record ReplaceParameter(ParameterPlace at, Change change) implements Rule {
         @Override
-        public void apply(Message message) throws NotAdaptable {
+        public void apply(Message message) throws AdaptationException {
             JsonNode value = at.get(message);
             if (value == null) {
                 return;
@@ -256,14 +257,14 @@ interface Rule {
     record Table(Map<String, JsonNode> values, @Nullable JsonNode otherwise) implements Change {
         @Override
         public JsonNode of(JsonNode value) {
-            JsonNode mapped = Values.isSingle(value) ? values.get(Values.text(value)) : null;
+            JsonNode mapped = Values.isScalar(value) ? values.get(Values.text(value)) : null;
             return mapped != null ? mapped : otherwise != null ? otherwise : value;
         }
     }
 
     record Conversion(Form to, ValuePlace at) implements Change {
         @Override
-        public JsonNode of(JsonNode value) throws NotAdaptable {
+        public JsonNode of(JsonNode value) throws AdaptationException {
             return Values.converted(value, to, at);
         }
     }
@@ -281,7 +282,7 @@ interface Rule {
 
         /** A string, an array of strings if repeated, or null if absent. */
         @Nullable
-        JsonNode get(Message message) throws NotAdaptable {
+        JsonNode get(Message message) throws AdaptationException {
             return switch (place.kind()) {
                 case QUERY -> node(message.queryText().values(place.name()));
                 case HEADER -> {
@@ -320,7 +321,7 @@ interface Rule {
             }
         }
 
-        void put(Message message, JsonNode value) throws NotAdaptable {
+        void put(Message message, JsonNode value) throws AdaptationException {
             if (value.isNull()) {
                 remove(message);
                 return;
@@ -331,18 +332,18 @@ interface Rule {
                 case HEADER -> message.field(place.name(), Optional.of(fieldValue(String.join(", ", values))));
                 default -> {
                     if (values.size() != 1) {
-                        throw new NotAdaptable("the value for " + place + " is not a single value");
+                        throw new AdaptationException("the value for " + place + " is not a single value");
                     }
                     message.pathText().set(place.name(), values.get(0));
                 }
             }
         }
 
-        private List<String> texts(JsonNode value) throws NotAdaptable {
+        private List<String> texts(JsonNode value) throws AdaptationException {
             List<String> texts = new ArrayList<>();
             for (JsonNode one : value.isArray() ? value : List.of(value)) {
-                if (!Values.isSingle(one)) {
-                    throw new NotAdaptable("the value for " + place + " is not a single value");
+                if (!Values.isScalar(one)) {
+                    throw new AdaptationException("the value for " + place + " is not a single value");
                 }
                 texts.add(Values.text(one));
             }
@@ -350,10 +351,10 @@ interface Rule {
         }
 
         /** Allows only visible characters and inner spaces (RFC 9110 §5.5). */
-        private String fieldValue(String text) throws NotAdaptable {
+        private String fieldValue(String text) throws AdaptationException {
             boolean good = text.length() <= MAX_FIELD_LENGTH && text.chars().allMatch(c -> c >= ' ' && c < 0x7f);
             if (!good) {
-                throw new NotAdaptable("the value for " + place + " is not a valid header value");
+                throw new AdaptationException("the value for " + place + " is not a valid header value");
             }
             return text.strip();
         }

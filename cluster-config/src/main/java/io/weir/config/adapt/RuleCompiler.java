@@ -1,8 +1,8 @@
 package io.weir.config.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.adapt.PathText.PathRule;
 import io.weir.config.adapt.Rule.ParameterPlace;
 import io.weir.config.model.AdaptationRule;
@@ -20,17 +20,17 @@ final class RuleCompiler {
     private RuleCompiler() {}
 
     /** Compiles all rules except path rules, in order. */
-    static List<ReadyRule> rules(List<AdaptationRule> rules) {
-        List<ReadyRule> compiled = new ArrayList<>();
+    static List<GuardedRule> rules(List<AdaptationRule> rules) {
+        List<GuardedRule> compiled = new ArrayList<>();
         List<ValuePlace> used = new ArrayList<>();
         for (AdaptationRule conditional : rules) {
             AdaptationRule rule = conditional.action();
-            Condition when = Condition.of(conditional.when(), puts(rule));
+            RuleCondition when = RuleCondition.of(conditional.when(), puts(rule));
             boolean reads = RulePlaces.of(rule).stream().anyMatch(ValuePlace::inBody);
             if (rule instanceof AdaptationRule.Drop drop) {
-                drop.places().forEach(place -> compiled.add(new ReadyRule(when, place.inBody(), drop(place, used))));
+                drop.places().forEach(place -> compiled.add(new GuardedRule(when, place.inBody(), drop(place, used))));
             } else if (!(rule instanceof AdaptationRule.Path)) {
-                compiled.add(new ReadyRule(when, reads, rule(rule)));
+                compiled.add(new GuardedRule(when, reads, rule(rule)));
             }
             used.addAll(RulePlaces.used(rule));
         }
@@ -50,8 +50,8 @@ final class RuleCompiler {
         List<PathText.Choice> choices = new ArrayList<>();
         for (AdaptationRule rule : rules) {
             if (rule.action() instanceof AdaptationRule.Path path) {
-                choices.add(
-                        new PathText.Choice(Condition.of(rule.when(), false), new PathRule(path.from(), path.to())));
+                choices.add(new PathText.Choice(
+                        RuleCondition.of(rule.when(), false), new PathRule(path.from(), path.to())));
             }
         }
         return List.copyOf(choices);
@@ -96,11 +96,11 @@ final class RuleCompiler {
             WildcardPointer pointer = WildcardPointer.of(from.name());
             return to.inBody()
                     ? new Rule.BodyMove(pointer, WildcardPointer.of(to.name()), stays, move.as())
-                    : new Rule.Out(pointer, new ParameterPlace(to), stays, move.as());
+                    : new Rule.BodyToParameter(pointer, new ParameterPlace(to), stays, move.as());
         }
         return to.inBody()
-                ? new Rule.In(new ParameterPlace(from), WildcardPointer.of(to.name()), stays, move.as())
-                : new Rule.Across(new ParameterPlace(from), new ParameterPlace(to), stays, move.as());
+                ? new Rule.ParameterToBody(new ParameterPlace(from), WildcardPointer.of(to.name()), stays, move.as())
+                : new Rule.ParameterMove(new ParameterPlace(from), new ParameterPlace(to), stays, move.as());
     }
 
     private static Rule put(ValuePlace at, String json, boolean onlyWhereNone) {
@@ -125,12 +125,12 @@ final class RuleCompiler {
     /**
      * A compiled rule with its condition. Immutable.
      *
-     * @param ofBody whether it reads or changes the body
+     * @param usesBody whether it reads or changes the body
      */
-    record ReadyRule(Condition when, boolean ofBody, Rule rule) {
-        void apply(Message message, Operation operation) throws NotAdaptable {
-            if (when.holds(operation)) {
-                if (ofBody && !(rule instanceof Rule.In)) {
+    record GuardedRule(RuleCondition when, boolean usesBody, Rule rule) {
+        void apply(Message message, VersionOperation operation) throws AdaptationException {
+            if (when.matches(operation)) {
+                if (usesBody && !(rule instanceof Rule.ParameterToBody)) {
                     message.checkReadable();
                 }
                 rule.apply(message);
@@ -144,19 +144,19 @@ final class RuleCompiler {
      * @param path null for every path
      * @param wholeOnly excludes partial updates
      */
-    record Condition(List<String> methods, @Nullable PathRule path, boolean wholeOnly) {
-        static Condition of(When when, boolean wholeUnlessNamed) {
+    record RuleCondition(List<String> methods, @Nullable PathRule path, boolean wholeOnly) {
+        static RuleCondition of(When when, boolean wholeUnlessNamed) {
             PathRule path = when.path().map(text -> new PathRule(text, text)).orElse(null);
-            return new Condition(
+            return new RuleCondition(
                     when.methods(), path, wholeUnlessNamed && !when.methods().contains("PATCH"));
         }
 
-        boolean holds(Operation operation) {
+        boolean matches(VersionOperation operation) {
             return isForMethod(operation) && (path == null || path.matches(operation.path(), new HashMap<>()));
         }
 
         /** HEAD gets the same headers as GET (RFC 9110 §9.3.2). */
-        boolean isForMethod(Operation operation) {
+        boolean isForMethod(VersionOperation operation) {
             String method = operation.method();
             return !(wholeOnly && operation.partial())
                     && (methods.isEmpty()

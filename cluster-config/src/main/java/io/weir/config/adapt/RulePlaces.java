@@ -56,7 +56,7 @@ public final class RulePlaces {
 
     /** Whether both locations iterate over the same elements, so that a move between them is well defined. */
     public static boolean areParallel(ValuePlace from, ValuePlace to) {
-        return WildcardPointer.of(from.name()).visitsAs(WildcardPointer.of(to.name()));
+        return WildcardPointer.of(from.name()).hasSamePrefix(WildcardPointer.of(to.name()));
     }
 
     /** Whether the pointer selects at most one location. */

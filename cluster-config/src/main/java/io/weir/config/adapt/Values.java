@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.model.AdaptationRule.Form;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
@@ -19,7 +19,7 @@ final class Values {
 
     private Values() {}
 
-    static boolean isSingle(JsonNode value) {
+    static boolean isScalar(JsonNode value) {
         return value.isTextual() || value.isNumber() || value.isBoolean();
     }
 
@@ -33,12 +33,12 @@ final class Values {
     }
 
     /** @param where the location, for error messages */
-    static JsonNode converted(JsonNode value, Form form, Object where) throws NotAdaptable {
+    static JsonNode converted(JsonNode value, Form form, Object where) throws AdaptationException {
         if (form == Form.AS_IS || value.isNull()) {
             return value;
         }
-        if (!isSingle(value)) {
-            throw new NotAdaptable(where + " is not a single value");
+        if (!isScalar(value)) {
+            throw new AdaptationException(where + " is not a single value");
         }
         String text = text(value);
         switch (form) {
@@ -59,6 +59,7 @@ final class Values {
                 }
             }
         }
-        throw new NotAdaptable(where + (form == Form.NUMBER ? " is not a number" : " is neither true nor false"));
+        throw new AdaptationException(
+                where + (form == Form.NUMBER ? " is not a number" : " is neither true nor false"));
     }
 }

@@ -1,6 +1,6 @@
 package io.weir.config.adapt;
 
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.PathText.PathRule;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.Api.Adaptation;
@@ -43,14 +43,14 @@ public final class VersionPaths {
     }
 
     /** The backend paths that {@code path} may map to. */
-    public Set<String> toEnd(String path) {
+    public Set<String> toBackend(String path) {
         Set<String> known = new LinkedHashSet<>(Set.of(path));
         forward.forEach(rules -> through(rules, known));
         return known;
     }
 
     /** The paths in this version that may map to the backend's {@code path}. */
-    public Set<String> fromEnd(String path) {
+    public Set<String> fromBackend(String path) {
         Set<String> known = new LinkedHashSet<>(Set.of(path));
         for (int i = back.size() - 1; i >= 0; i--) {
             through(back.get(i), known);
@@ -75,7 +75,7 @@ public final class VersionPaths {
             if (rule.matches(path, parameters)) {
                 try {
                     made.add(rule.build(parameters));
-                } catch (NotAdaptable fromElsewhere) {
+                } catch (AdaptationException fromElsewhere) {
                     // The parameter does not come from the path.
                 }
             }

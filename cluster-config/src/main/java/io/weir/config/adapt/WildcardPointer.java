@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.json.JsonPointer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class WildcardPointer {
     }
 
     /** Whether it visits the same elements as {@code other}. */
-    boolean visitsAs(WildcardPointer other) {
+    boolean hasSamePrefix(WildcardPointer other) {
         return Arrays.equals(each, other.each);
     }
 
@@ -52,15 +52,15 @@ final class WildcardPointer {
 
     /** Called for each slot that the prefix selects. */
     interface Visit {
-        void at(Slot base) throws NotAdaptable;
+        void at(JsonSlot base) throws AdaptationException;
     }
 
     /** Visits in reverse order, so that elements can be removed. */
-    void visit(Message message, Visit visit) throws NotAdaptable {
-        visit(new Slot.Root(message), 0, visit);
+    void visit(Message message, Visit visit) throws AdaptationException {
+        visit(new JsonSlot.Root(message), 0, visit);
     }
 
-    private void visit(Slot slot, int depth, Visit visit) throws NotAdaptable {
+    private void visit(JsonSlot slot, int depth, Visit visit) throws AdaptationException {
         if (depth == each.length) {
             visit.at(slot);
             return;
@@ -70,12 +70,12 @@ final class WildcardPointer {
         if (token.equals(EACH)) {
             if (node instanceof ArrayNode array) {
                 for (int i = array.size() - 1; i >= 0; i--) {
-                    visit(new Slot.Element(array, i), depth + 1, visit);
+                    visit(new JsonSlot.Element(array, i), depth + 1, visit);
                 }
             }
             return;
         }
-        Slot next = child(node, token);
+        JsonSlot next = child(node, token);
         if (next != null) {
             visit(next, depth + 1, visit);
         }
@@ -83,10 +83,10 @@ final class WildcardPointer {
 
     /** The slot relative to {@code base}, or null if unreachable. */
     @Nullable
-    Slot find(Slot base) {
-        Slot slot = base;
+    JsonSlot find(JsonSlot base) {
+        JsonSlot slot = base;
         for (String token : rest) {
-            Slot next = child(slot.get(), token);
+            JsonSlot next = child(slot.get(), token);
             if (next == null) {
                 return null;
             }
@@ -97,14 +97,14 @@ final class WildcardPointer {
 
     /** The value relative to {@code base}, or null. */
     @Nullable
-    JsonNode value(Slot base) {
-        Slot slot = find(base);
+    JsonNode value(JsonSlot base) {
+        JsonSlot slot = find(base);
         return slot == null ? null : slot.get();
     }
 
     /** Sets the value, creating missing parent objects. Returns false if a parent is not an object. */
-    boolean put(Slot base, JsonNode value) {
-        Slot slot = base;
+    boolean put(JsonSlot base, JsonNode value) {
+        JsonSlot slot = base;
         for (String token : rest) {
             JsonNode node = slot.get();
             if (node == null || node.isNull()) {
@@ -124,26 +124,26 @@ final class WildcardPointer {
      * In a partial update, null deletes a subtree and an array is replaced whole. Writing below a null or into a
      * missing array would therefore change other data, and is rejected.
      */
-    void checkPartial(Slot base) throws NotAdaptable {
-        Slot slot = base;
+    void checkPartial(JsonSlot base) throws AdaptationException {
+        JsonSlot slot = base;
         for (int i = 0; i < rest.length; i++) {
             JsonNode node = slot == null ? null : slot.get();
             if (node != null && node.isNull()) {
-                throw new NotAdaptable(this + " is inside a value that is replaced as a whole");
+                throw new AdaptationException(this + " is inside a value that is replaced as a whole");
             }
             if (node == null && JsonPointer.index(rest[i], Integer.MAX_VALUE) >= 0) {
-                throw new NotAdaptable(this + " is in an array that does not exist");
+                throw new AdaptationException(this + " is in an array that does not exist");
             }
             slot = child(node, rest[i]);
         }
     }
 
     /** Whether a scalar (null, in a partial update) replaces an ancestor that is not shared with {@code other}. */
-    boolean isCleared(Slot base, @Nullable WildcardPointer other) {
-        Slot slot = base;
+    boolean isCleared(JsonSlot base, @Nullable WildcardPointer other) {
+        JsonSlot slot = base;
         for (int i = 0; i < rest.length; i++) {
             JsonNode node = slot.get();
-            Slot next = child(node, rest[i]);
+            JsonSlot next = child(node, rest[i]);
             if (node != null && next == null) {
                 return other == null || other.rest.length < i || !Arrays.equals(rest, 0, i, other.rest, 0, i);
             } else if (next == null) {
@@ -158,7 +158,7 @@ final class WildcardPointer {
     boolean isArrayNamed(Message message) {
         JsonNode node = message.body();
         for (String token : each) {
-            Slot next = token.equals(EACH) ? null : child(node, token);
+            JsonSlot next = token.equals(EACH) ? null : child(node, token);
             if (next == null) {
                 break;
             }
@@ -168,23 +168,23 @@ final class WildcardPointer {
     }
 
     /** Whether the pointer ends at the visited slots. */
-    boolean endsThere() {
+    boolean endsAtPrefix() {
         return rest.length == 0;
     }
 
-    private static @Nullable Slot child(@Nullable JsonNode node, String token) {
+    private static @Nullable JsonSlot child(@Nullable JsonNode node, String token) {
         if (node instanceof ObjectNode object) {
-            return new Slot.Member(object, token);
+            return new JsonSlot.Member(object, token);
         }
         if (node instanceof ArrayNode array) {
             int index = JsonPointer.index(token, array.size());
-            return index < 0 ? null : new Slot.Element(array, index);
+            return index < 0 ? null : new JsonSlot.Element(array, index);
         }
         return null;
     }
 
     /** A location in a JSON tree, with or without a value. */
-    sealed interface Slot {
+    sealed interface JsonSlot {
         @Nullable
         JsonNode get();
 
@@ -195,7 +195,7 @@ final class WildcardPointer {
         JsonNode take();
 
         /** The whole body. */
-        record Root(Message message) implements Slot {
+        record Root(Message message) implements JsonSlot {
             @Override
             public @Nullable JsonNode get() {
                 return message.body();
@@ -217,7 +217,7 @@ final class WildcardPointer {
         }
 
         /** An object member, which may be absent. */
-        record Member(ObjectNode object, String name) implements Slot {
+        record Member(ObjectNode object, String name) implements JsonSlot {
             @Override
             public @Nullable JsonNode get() {
                 return object.get(name);
@@ -235,7 +235,7 @@ final class WildcardPointer {
         }
 
         /** An existing array element. */
-        record Element(ArrayNode array, int index) implements Slot {
+        record Element(ArrayNode array, int index) implements JsonSlot {
             @Override
             public @Nullable JsonNode get() {
                 return array.get(index);

@@ -113,7 +113,7 @@ final class AdaptationReader {
     private static void prove(Adaptation adaptation, Fields fields, List<Fields> places) {
         Proof proof = new Proof(adaptation);
         prove(proof, adaptation.examples(), places);
-        Optional<String> back = proof.ofReturn();
+        Optional<String> back = proof.checkRoundTrip();
         back.ifPresent(wrong -> fields.mistake(
                 "response",
                 "reverses the request rules but does not restore the body: after a round trip, " + wrong,
@@ -123,7 +123,7 @@ final class AdaptationReader {
     static void prove(Proof proof, List<Adaptation.Example> examples, List<Fields> places) {
         for (int i = 0; i < places.size(); i++) {
             Fields at = places.get(i);
-            proof.of(examples.get(i))
+            proof.checkExample(examples.get(i))
                     .ifPresent(wrong -> at.mistake("becomes", "the example " + wrong, "the result of the rules"));
         }
     }

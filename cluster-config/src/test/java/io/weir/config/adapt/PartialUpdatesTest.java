@@ -2,8 +2,8 @@ package io.weir.config.adapt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.Message.VersionOperation;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,12 +61,12 @@ final class PartialUpdatesTest {
     void losesNothing(String method, String rules, String body, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(RulesTest.adaptation("[ " + rules + " ]", "[]")));
         Message message =
-                Message.request(Operation.of(method, "/7/x"), "", name -> null, JsonBody.constant(body), true);
+                Message.request(VersionOperation.of(method, "/7/x"), "", name -> null, JsonBody.constant(body), true);
         String became;
         try {
             chain.request(message);
             became = String.valueOf(message.body());
-        } catch (NotAdaptable e) {
+        } catch (AdaptationException e) {
             became = "!" + e.reason();
         }
         assertThat(became).as(because).isEqualTo(becomes);

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.Message.VersionOperation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -114,10 +114,11 @@ final class RandomChangesTest {
                 String method = own == null ? "POST" : random.nextInt(4) == 0 ? "PUT" : "PATCH";
                 boolean partial = method.equals("PATCH");
                 ObjectNode body = body(random, partial ? 4 : 2);
-                Message message = Message.request(Operation.of(method, ""), "", name -> null, body.deepCopy(), true);
+                Message message =
+                        Message.request(VersionOperation.of(method, ""), "", name -> null, body.deepCopy(), true);
                 try {
                     chain.request(message);
-                } catch (NotAdaptable e) {
+                } catch (AdaptationException e) {
                     refusals++;
                     continue;
                 }

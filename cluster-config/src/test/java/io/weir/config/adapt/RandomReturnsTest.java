@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.Form;
 import io.weir.config.model.AdaptationRule.MapValues;
@@ -43,12 +43,15 @@ final class RandomReturnsTest {
             Adaptation adaptation = new Adaptation("v2", 1024, there, back, List.of(), List.of(), Optional.empty());
             AdaptationChain chain = AdaptationChain.of(List.of(adaptation));
             JsonNode body = object(random, 0);
-            Message request = Message.request(Operation.of("POST", ""), "", name -> null, body.deepCopy(), false);
+            Message request =
+                    Message.request(VersionOperation.of("POST", ""), "", name -> null, body.deepCopy(), false);
             chain.request(request);
-            Message answer = Message.answer(List.of(Operation.of("GET", "")), 200, name -> null, request.body());
+            Message answer = Message.answer(List.of(VersionOperation.of("GET", "")), 200, name -> null, request.body());
             chain.answer(answer);
             assertThat(answer.body()).as("seed %s: %s", seed, there).isEqualTo(body);
-            assertThat(new Proof(adaptation).ofReturn()).as("seed %s", seed).isEmpty();
+            assertThat(new Proof(adaptation).checkRoundTrip())
+                    .as("seed %s", seed)
+                    .isEmpty();
         }
     }
 
@@ -66,12 +69,13 @@ final class RandomReturnsTest {
             AdaptationChain chain = AdaptationChain.of(
                     List.of(new Adaptation("v2", 1024, rules, List.of(), List.of(), List.of(), Optional.empty())));
             JsonNode body = random.nextInt(4) == 0 ? value(random, 0) : object(random, 0);
-            Message message = Message.request(Operation.of("POST", "/x/7"), "a=1&b=%zz&a=2", name -> "h", body, true);
+            Message message =
+                    Message.request(VersionOperation.of("POST", "/x/7"), "a=1&b=%zz&a=2", name -> "h", body, true);
             try {
                 chain.request(message);
                 JsonBody.bytes(message.body() == null ? body : message.body());
                 done++;
-            } catch (NotAdaptable e) {
+            } catch (AdaptationException e) {
                 assertThat(e.reason()).as("seed %s", seed).isNotBlank();
                 refused++;
             } catch (RuntimeException e) {

@@ -3,8 +3,8 @@ package io.weir.config.adapt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.DocumentReader;
 import java.util.Arrays;
@@ -74,21 +74,22 @@ final class RulesTest {
             """)
     void bodies(String rule, String body, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation("[ " + rule + " ]", "[]")));
-        Message message = Message.request(Operation.of("POST", ""), "", name -> null, JsonBody.constant(body), true);
+        Message message =
+                Message.request(VersionOperation.of("POST", ""), "", name -> null, JsonBody.constant(body), true);
         if (becomes.startsWith("!")) {
             assertThat(refusal(chain, message)).as(because).isEqualTo(becomes.substring(1));
             return;
         }
         chain.request(message);
         assertThat(String.valueOf(message.body())).as(because).isEqualTo(becomes);
-        assertThat(message.isTouched()).as("%s is told", because).isEqualTo(!body.equals(becomes));
+        assertThat(message.isModified()).as("%s is told", because).isEqualTo(!body.equals(becomes));
     }
 
     private static String refusal(AdaptationChain chain, Message message) {
         try {
             chain.request(message);
             return "none";
-        } catch (NotAdaptable e) {
+        } catch (AdaptationException e) {
             return e.reason();
         }
     }
@@ -126,8 +127,8 @@ final class RulesTest {
                 ? Map.of()
                 : Map.of(fields.substring(0, fields.indexOf(':')), fields.substring(fields.indexOf(':') + 1));
         JsonNode tree = body.equals("-") ? null : JsonBody.constant(body.replace("\\\\", "\\"));
-        Message message =
-                Message.request(Operation.of("POST", "/a"), query == null ? "" : query, came::get, tree, tree == null);
+        Message message = Message.request(
+                VersionOperation.of("POST", "/a"), query == null ? "" : query, came::get, tree, tree == null);
         if (becomes.startsWith("!")) {
             assertThat(refusal(chain, message)).as(because).isEqualTo(becomes.substring(1));
             return;
@@ -160,7 +161,7 @@ final class RulesTest {
             """)
     void paths(String rule, String path, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation("[ " + rule + " ]", "[]")));
-        Message message = Message.request(Operation.of("POST", path), "", name -> null, null, false);
+        Message message = Message.request(VersionOperation.of("POST", path), "", name -> null, null, false);
         chain.request(message);
         assertThat(message.path()).as(because).isEqualTo(becomes);
     }
@@ -185,8 +186,8 @@ final class RulesTest {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation(
                 "[ { path: { from: /customer, to: \"/customers/{id}\" } }, { move: { from: /id, to: \"path:id\" } } ]",
                 "[]")));
-        Message message =
-                Message.request(Operation.of("POST", "/customer"), "", name -> null, JsonBody.constant(body), false);
+        Message message = Message.request(
+                VersionOperation.of("POST", "/customer"), "", name -> null, JsonBody.constant(body), false);
         if (becomes.equals("!")) {
             assertThat(refusal(chain, message)).as(because).contains("path:id");
         } else {
@@ -201,7 +202,7 @@ final class RulesTest {
                 "[ { path: { from: /customer, to: \"/customers/{id}\" } }, { move: { from: /id, to: \"path:id\" } } ]",
                 "[]")));
         Message message = Message.request(
-                Operation.of("POST", "/other"), "", name -> null, JsonBody.constant("{\"id\":\"/\"}"), false);
+                VersionOperation.of("POST", "/other"), "", name -> null, JsonBody.constant("{\"id\":\"/\"}"), false);
         chain.request(message);
         assertThat(String.valueOf(message.body())).isEqualTo("{\"id\":\"/\"}");
     }
@@ -211,7 +212,7 @@ final class RulesTest {
         AdaptationChain chain = AdaptationChain.of(List.of(
                 adaptation("[]", "[ { rename: { from: /b, to: /a } }, { status: { 202: 200 } } ]"),
                 adaptation("[]", "[ { rename: { from: /c, to: /b } }, { status: { 201: 202 } } ]")));
-        Operation get = Operation.of("GET", "");
+        VersionOperation get = VersionOperation.of("GET", "");
         Message message = Message.answer(List.of(get, get), 201, name -> null, JsonBody.constant("{\"c\":1}"));
         chain.answer(message);
         assertThat(message.status()).isEqualTo(200);
@@ -226,7 +227,7 @@ final class RulesTest {
                 .collect(Collectors.joining(", ", "[ ", " ]"));
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation(rules, "[]")));
         Message message = Message.request(
-                Operation.of("POST", ""), "", name -> null, JsonBody.constant("{\"a\":{\"x\":[1,2,3]}}"), false);
+                VersionOperation.of("POST", ""), "", name -> null, JsonBody.constant("{\"a\":{\"x\":[1,2,3]}}"), false);
         assertThat(refusal(chain, message)).isEqualTo("its values are copied too often");
     }
 

@@ -1,10 +1,10 @@
 package io.weir.node.filter.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.adapt.Message;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;
@@ -50,7 +50,7 @@ final class AdaptFilter implements Filter {
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
     private static final FieldName ACCEPT = FieldName.of("accept");
     /** Digests describe the original body; ranges refer to a representation that is not sent. */
-    private static final FieldName[] OF_THE_BODY = {
+    private static final FieldName[] DIGEST_HEADERS = {
         FieldName.of("content-digest"), FieldName.of("content-md5"), FieldName.of("digest"), FieldName.of("repr-digest")
     };
 
@@ -71,7 +71,7 @@ final class AdaptFilter implements Filter {
     public Outcome onRequest(FilterContext exchange) {
         String field = exchange.request().header(CONTENT_TYPE);
         MediaType type = field == null ? null : MediaType.parse(field);
-        Asked asked = asked(exchange, type);
+        AdaptInput asked = captureInput(exchange, type);
         if (exchange.body().length() == 0
                 || type != null && BodyFormat.isFile(type.essence())
                 || !version.chain().readsRequest(asked.operation)) {
@@ -98,7 +98,7 @@ final class AdaptFilter implements Filter {
     }
 
     /** Rejects a non-JSON body that a rule needs, unless it turns out to be empty. */
-    private Outcome unread(FilterContext exchange, Asked asked) {
+    private Outcome unread(FilterContext exchange, AdaptInput asked) {
         Adapted adapted = adapted(Message.unread(asked.operation, asked.query, asked.fields::get));
         if (!NOT_JSON.equals(adapted.refused) || exchange.body().length() > 0) {
             return conclude(exchange, adapted);
@@ -110,7 +110,7 @@ final class AdaptFilter implements Filter {
         });
     }
 
-    private Outcome collected(FilterContext exchange, Asked asked) {
+    private Outcome collected(FilterContext exchange, AdaptInput asked) {
         byte[] body = exchange.body().bytes();
         if (body == null || body.length == 0) {
             return conclude(exchange, adapted(asked.message(null)));
@@ -130,14 +130,14 @@ final class AdaptFilter implements Filter {
      *
      * @param charset of the body
      */
-    private record Asked(
-            Operation operation, String query, Map<String, String> fields, String charset, boolean mayGetBody) {
+    private record AdaptInput(
+            VersionOperation operation, String query, Map<String, String> fields, String charset, boolean mayGetBody) {
         Message message(@Nullable JsonNode body) {
             return Message.request(operation, query, fields::get, body, mayGetBody);
         }
     }
 
-    private Asked asked(FilterContext exchange, @Nullable MediaType type) {
+    private AdaptInput captureInput(FilterContext exchange, @Nullable MediaType type) {
         Map<String, String> fields = new HashMap<>();
         for (FieldName name : version.fieldsRead()) {
             String value = exchange.request().header(name);
@@ -146,11 +146,11 @@ final class AdaptFilter implements Filter {
             }
         }
         boolean usual = (exchange.head().method().bit() & USUAL_WITH_BODY) != 0;
-        Operation operation = Operation.of(
+        VersionOperation operation = VersionOperation.of(
                 exchange.head().methodText(),
                 version.naming().rest(exchange.request().path()));
         boolean patches = type != null && PATCHES.contains(type.essence());
-        return new Asked(
+        return new AdaptInput(
                 patches ? operation.asPartial() : operation,
                 exchange.request().query(),
                 fields,
@@ -158,7 +158,7 @@ final class AdaptFilter implements Filter {
                 usual && exchange.body().length() == 0);
     }
 
-    private Adapted read(Asked asked, byte[] body) {
+    private Adapted read(AdaptInput asked, byte[] body) {
         byte[] text = JsonEncoding.utf8(body, asked.charset);
         if (text == null) {
             return new Adapted(asked.message(null), null, BAD_ENCODING);
@@ -171,7 +171,7 @@ final class AdaptFilter implements Filter {
     private Adapted adapted(Message message) {
         try {
             version.chain().request(message);
-        } catch (NotAdaptable e) {
+        } catch (AdaptationException e) {
             Problem refused =
                     switch (e.cause()) {
                         case VALUE -> NOT_ADAPTABLE.withDetail(e.reason());
@@ -181,7 +181,7 @@ final class AdaptFilter implements Filter {
             return new Adapted(message, null, refused);
         }
         JsonNode body = message.body();
-        return new Adapted(message, body != null && message.isTouched() ? JsonBody.bytes(body) : null, null);
+        return new Adapted(message, body != null && message.isModified() ? JsonBody.bytes(body) : null, null);
     }
 
     private Outcome conclude(FilterContext exchange, Adapted adapted) {
@@ -204,7 +204,7 @@ final class AdaptFilter implements Filter {
         }
         name(exchange, message);
         if (!exchange.isWebSocket()) {
-            answer(exchange, message.operations());
+            adaptResponse(exchange, message.operations());
         }
         return Outcome.CONTINUE;
     }
@@ -213,7 +213,7 @@ final class AdaptFilter implements Filter {
         String type = exchange.body().length() == 0 ? JSON : exchange.request().header(CONTENT_TYPE);
         exchange.request().setHeader(CONTENT_TYPE, type == null ? JSON : JsonEncoding.typeOfUtf8(type));
         exchange.body().replace(body);
-        drop(exchange, OF_THE_BODY);
+        drop(exchange, DIGEST_HEADERS);
     }
 
     private static void drop(FilterContext exchange, FieldName[] names) {
@@ -227,7 +227,7 @@ final class AdaptFilter implements Filter {
         exchange.request()
                 .setTarget(exchange.request().method(), naming.path(message.path()), naming.query(message.query()));
         if (naming.by() == Api.By.HEADER) {
-            exchange.request().setHeader(FieldName.of(naming.name()), naming.other());
+            exchange.request().setHeader(FieldName.of(naming.name()), naming.backendVersion());
         } else if (naming.by() == Api.By.MEDIA_TYPE) {
             rename(exchange, ACCEPT);
             rename(exchange, CONTENT_TYPE);
@@ -243,7 +243,7 @@ final class AdaptFilter implements Filter {
     }
 
     /** A response that will be adapted must be requested whole and uncompressed. */
-    private void answer(FilterContext exchange, List<Operation> operations) {
+    private void adaptResponse(FilterContext exchange, List<VersionOperation> operations) {
         boolean reads = version.chain().readsAnswer(operations, OK);
         if (reads) {
             drop(exchange, RANGES);

@@ -1,10 +1,10 @@
 package io.weir.node.filter.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.config.adapt.AdaptationChain.NotAdaptable;
+import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.JsonBody;
 import io.weir.config.adapt.Message;
-import io.weir.config.adapt.Message.Operation;
+import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;
@@ -29,7 +29,7 @@ final class AdaptedAnswer implements AnswerTranslation {
     private static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "Invalid upstream response");
 
     private final AdaptedVersion version;
-    private final List<Operation> operations;
+    private final List<VersionOperation> operations;
     private final String host;
     private final boolean toHead;
     private final String requestId;
@@ -47,7 +47,7 @@ final class AdaptedAnswer implements AnswerTranslation {
      */
     AdaptedAnswer(
             AdaptedVersion version,
-            List<Operation> operations,
+            List<VersionOperation> operations,
             String host,
             boolean toHead,
             String requestId,
@@ -64,7 +64,7 @@ final class AdaptedAnswer implements AnswerTranslation {
     public void onHead(ParsedResponse head, Answer to) {
         status = head.status();
         fields = ResponseHeaders.of(head);
-        name();
+        rewriteVersionHeaders();
         boolean adapts = version.chain().readsAnswer(operations, status) && (isJson() || status == 304);
         if (adapts) {
             fields.anotherBody();
@@ -81,7 +81,7 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     /** Rewrites version references in headers to the client's version. */
-    private void name() {
+    private void rewriteVersionHeaders() {
         for (String name : new String[] {"Location", "Content-Location"}) {
             String address = fields.value(name);
             String own = address == null ? null : version.naming().location(address, host);
@@ -91,12 +91,12 @@ final class AdaptedAnswer implements AnswerTranslation {
         }
         String type = version.naming().by() == Api.By.MEDIA_TYPE ? fields.value("content-type") : null;
         if (type != null) {
-            fields.set("Content-Type", version.naming().ownMediaTypes(type));
+            fields.set("Content-Type", version.naming().clientMediaTypes(type));
         }
         if (version.naming().by() == Api.By.HEADER) {
             String named = fields.value(version.naming().name());
-            if (version.naming().other().equals(named)) {
-                fields.set(version.naming().name(), version.naming().own());
+            if (version.naming().backendVersion().equals(named)) {
+                fields.set(version.naming().name(), version.naming().clientVersion());
             }
         }
     }
@@ -121,7 +121,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         Message message = Message.answer(operations, status, fields::value, null);
         try {
             version.chain().answer(message);
-        } catch (NotAdaptable e) {
+        } catch (AdaptationException e) {
             bad(e.reason(), to);
             return;
         }
@@ -178,16 +178,16 @@ final class AdaptedAnswer implements AnswerTranslation {
                 version.chain().answer(message);
                 take(message);
                 empty(message.status(), to);
-            } catch (NotAdaptable e) {
+            } catch (AdaptationException e) {
                 bad(e.reason(), to);
             }
         } else if (bytes.length <= version.smallBytes()) {
-            adapted(bytes).tell(to);
+            adapted(bytes).send(to);
         } else {
             Executor later = to.later();
             boolean taken = workers.take(() -> {
-                Telling adapted = adapted(bytes);
-                later.execute(() -> adapted.tell(to));
+                DeferredResponse adapted = adapted(bytes);
+                later.execute(() -> adapted.send(to));
             });
             if (!taken) {
                 later.execute(() -> problem(AdaptFilter.OVERLOADED, to));
@@ -196,11 +196,11 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     /** A prepared response, computed on the loop or a worker. */
-    private interface Telling {
-        void tell(Answer to);
+    private interface DeferredResponse {
+        void send(Answer to);
     }
 
-    private Telling adapted(byte[] bytes) {
+    private DeferredResponse adapted(byte[] bytes) {
         byte[] text = JsonEncoding.utf8(bytes, charset);
         if (text == null) {
             return to -> bad("The body is not in its declared encoding", to);
@@ -214,12 +214,12 @@ final class AdaptedAnswer implements AnswerTranslation {
         Message message = Message.answer(operations, status, fields::value, tree);
         try {
             version.chain().answer(message);
-        } catch (NotAdaptable e) {
+        } catch (AdaptationException e) {
             return to -> bad(e.reason(), to);
         }
         JsonNode body = message.body();
-        if (body == null || !message.isTouched()) {
-            return to -> tell(message, bytes, to);
+        if (body == null || !message.isModified()) {
+            return to -> send(message, bytes, to);
         }
         byte[] told = JsonBody.bytes(body);
         return to -> {
@@ -227,7 +227,7 @@ final class AdaptedAnswer implements AnswerTranslation {
             if (type != null) {
                 fields.set("Content-Type", JsonEncoding.typeOfUtf8(type));
             }
-            tell(message, told, to);
+            send(message, told, to);
         };
     }
 
@@ -235,7 +235,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         return refused.detail().isEmpty() ? refused.title() : refused.title() + ": " + refused.detail();
     }
 
-    private void tell(Message message, byte[] told, Answer to) {
+    private void send(Message message, byte[] told, Answer to) {
         take(message);
         boolean bodiless = isBodiless(message.status());
         if (!bodiless) {

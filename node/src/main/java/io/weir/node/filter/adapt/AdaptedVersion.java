@@ -40,7 +40,7 @@ public record AdaptedVersion(
      * @throws io.weir.policy.api.StagingException when an example in a file does not hold
      */
     public static AdaptedVersion of(Api api, Api.Version version, DocumentFiles files) {
-        ProvedFiles.prove(version, files);
+        ExampleFileCheck.verify(version, files);
         List<Api.Version> versions = api.chain(version);
         List<Adaptation> adaptations = versions.stream()
                 .map(Api.Version::adapt)
@@ -76,19 +76,19 @@ public record AdaptedVersion(
     }
 
     /** Verifies an adaptation's example file. */
-    private static final class ProvedFiles {
+    private static final class ExampleFileCheck {
         private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-        private ProvedFiles() {}
+        private ExampleFileCheck() {}
 
         /** @throws StagingException if the file cannot be read or an example fails */
-        static void prove(Api.Version version, DocumentFiles files) {
+        static void verify(Api.Version version, DocumentFiles files) {
             version.adapt()
                     .ifPresent(adaptation ->
-                            adaptation.exampleFile().ifPresent(reference -> prove(adaptation, reference, files)));
+                            adaptation.exampleFile().ifPresent(reference -> verify(adaptation, reference, files)));
         }
 
-        private static void prove(Adaptation adaptation, String reference, DocumentFiles files) {
+        private static void verify(Adaptation adaptation, String reference, DocumentFiles files) {
             String text = new String(files.read(reference, MAX_BYTES), StandardCharsets.UTF_8);
             List<Mistake> mistakes = ExampleFile.prove(adaptation, text, reference);
             if (!mistakes.isEmpty()) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class VersionNaming {
     private final Api.Versioning versioning;
     private final String begin;
-    private final String own;
-    private final String other;
+    private final String clientVersion;
+    private final String backendVersion;
     private final Optional<Rewrite> rewrite;
     private final @Nullable Relocation relocation;
 
@@ -24,8 +24,8 @@ final class VersionNaming {
         this.versioning = api.versioning();
         String path = api.path();
         this.begin = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
-        this.own = own.name();
-        this.other = other.name();
+        this.clientVersion = own.name();
+        this.backendVersion = other.name();
         this.rewrite = other.rewrite();
         this.relocation = Relocation.of(other.rewrite().orElse(null));
     }
@@ -39,17 +39,17 @@ final class VersionNaming {
         return versioning.name();
     }
 
-    String other() {
-        return other;
+    String backendVersion() {
+        return backendVersion;
     }
 
-    String own() {
-        return own;
+    String clientVersion() {
+        return clientVersion;
     }
 
     /** The client's path after the version segment, or after the API prefix if it has none. */
     String rest(String path) {
-        String named = begin + "/" + own;
+        String named = begin + "/" + clientVersion;
         if (versioning.by() == Api.By.PATH && isUnder(path, named)) {
             return path.substring(named.length());
         }
@@ -62,7 +62,7 @@ final class VersionNaming {
 
     /** The upstream path for a request in the backend's version. */
     String path(String rest) {
-        String path = versioning.by() == Api.By.PATH ? begin + "/" + other + rest : begin + rest;
+        String path = versioning.by() == Api.By.PATH ? begin + "/" + backendVersion + rest : begin + rest;
         return rewrite.map(rule -> rewritten(path, rule)).orElse(path.isEmpty() ? "/" : path);
     }
 
@@ -77,7 +77,7 @@ final class VersionNaming {
 
     /** The query with the backend's version, if versioning is by query. */
     String query(String query) {
-        return versioning.by() == Api.By.QUERY ? query(query, other) : query;
+        return versioning.by() == Api.By.QUERY ? query(query, backendVersion) : query;
     }
 
     private String query(String query, String version) {
@@ -96,12 +96,12 @@ final class VersionNaming {
 
     /** Translates media types ({@code Accept}, {@code Content-Type}) for the backend. */
     String mediaTypes(String types) {
-        return MediaVersions.renamed(types, own, other);
+        return MediaVersions.renamed(types, clientVersion, backendVersion);
     }
 
     /** Translates media types for the client. */
-    String ownMediaTypes(String types) {
-        return MediaVersions.renamed(types, other, own);
+    String clientMediaTypes(String types) {
+        return MediaVersions.renamed(types, backendVersion, clientVersion);
     }
 
     /**
@@ -125,20 +125,21 @@ final class VersionNaming {
         String path = address.substring(start, end);
         return switch (versioning.by()) {
             case PATH -> {
-                String named = begin + "/" + other;
+                String named = begin + "/" + backendVersion;
                 yield isUnder(path, named)
-                        ? address.substring(0, start) + begin + "/" + own + address.substring(start + named.length())
+                        ? address.substring(0, start) + begin + "/" + clientVersion
+                                + address.substring(start + named.length())
                         : address;
             }
             case QUERY -> {
-                String query = versioning.name() + "=" + other;
+                String query = versioning.name() + "=" + backendVersion;
                 int at = address.indexOf(query, end);
                 boolean whole = at > 0
                         && "?&".indexOf(address.charAt(at - 1)) >= 0
                         && (at + query.length() == address.length()
                                 || "&#".indexOf(address.charAt(at + query.length())) >= 0);
                 yield whole && isUnder(path, begin)
-                        ? address.substring(0, at) + versioning.name() + "=" + own
+                        ? address.substring(0, at) + versioning.name() + "=" + clientVersion
                                 + address.substring(at + query.length())
                         : address;
             }

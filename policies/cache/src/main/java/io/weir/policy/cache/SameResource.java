@@ -59,9 +59,9 @@ public final class SameResource {
         Set<String> same = new LinkedHashSet<>(Set.of(target));
         for (Version own : versions) {
             if (own.prefix.length() == longest && isUnder(path, own.prefix)) {
-                for (String known : own.paths.toEnd(path.substring(longest))) {
+                for (String known : own.paths.toBackend(path.substring(longest))) {
                     for (Version other : versions) {
-                        for (String rest : other.paths.fromEnd(known)) {
+                        for (String rest : other.paths.fromBackend(known)) {
                             named(query, other).forEach(named -> same.add(other.prefix + rest + named));
                         }
                     }
