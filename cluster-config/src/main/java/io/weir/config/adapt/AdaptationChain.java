@@ -1,6 +1,6 @@
 package io.weir.config.adapt;
 
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.RuleCompiler.GuardedRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.Api.Adaptation;
@@ -91,7 +91,7 @@ public final class AdaptationChain {
      * Whether a rule needs the body of a response with this status. A status rule may turn a success into an error or
      * the reverse.
      *
-     * @param operations {@link Message#operations} of the request
+     * @param operations {@link AdaptedMessage#operations} of the request
      */
     public boolean readsAnswer(List<VersionOperation> operations, int status) {
         for (int i = 0; i < steps.size(); i++) {
@@ -108,7 +108,7 @@ public final class AdaptationChain {
     }
 
     /** Converts a request from the first version to the last. */
-    public void request(Message message) throws AdaptationException {
+    public void request(AdaptedMessage message) throws AdaptationException {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             if (i > 0) {
@@ -127,7 +127,7 @@ public final class AdaptationChain {
     }
 
     /** Converts a response from the last version to the first. */
-    public void answer(Message message) throws AdaptationException {
+    public void answer(AdaptedMessage message) throws AdaptationException {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);
             for (GuardedRule rule : step.answer(message.status())) {

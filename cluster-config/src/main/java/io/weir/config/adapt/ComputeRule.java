@@ -22,7 +22,7 @@ final class ComputeRule implements Rule {
     private record CompiledPart(
             @Nullable String text, @Nullable WildcardPointer pointer, @Nullable ParameterPlace spot) {
         /** The slot that the pointer is relative to. */
-        JsonSlot from(Message message, JsonSlot base) {
+        JsonSlot from(AdaptedMessage message, JsonSlot base) {
             return pointer == null || pointer.isSingle() ? new JsonSlot.Root(message) : base;
         }
     }
@@ -77,7 +77,7 @@ final class ComputeRule implements Rule {
     }
 
     @Override
-    public void apply(Message message) throws AdaptationException {
+    public void apply(AdaptedMessage message) throws AdaptationException {
         if (!at.inBody()) {
             ParameterPlace spot = new ParameterPlace(at);
             Optional<JsonNode> text =
@@ -100,7 +100,7 @@ final class ComputeRule implements Rule {
         }
     }
 
-    private void use(Message message, JsonSlot base) {
+    private void use(AdaptedMessage message, JsonSlot base) {
         for (CompiledPart part : parts) {
             JsonSlot slot = part.pointer == null ? null : part.pointer.find(part.from(message, base));
             if (slot != null) {
@@ -110,7 +110,7 @@ final class ComputeRule implements Rule {
     }
 
     /** Empty if an input is missing. */
-    private Optional<JsonNode> text(Message message, JsonSlot base) throws AdaptationException {
+    private Optional<JsonNode> text(AdaptedMessage message, JsonSlot base) throws AdaptationException {
         StringBuilder text = new StringBuilder();
         boolean whole = true;
         for (CompiledPart part : parts) {
@@ -135,7 +135,7 @@ final class ComputeRule implements Rule {
     }
 
     /** Rejects a partial update that would change one input and leave the computed string stale. */
-    private void checkNone(Message message, JsonSlot base) throws AdaptationException {
+    private void checkNone(AdaptedMessage message, JsonSlot base) throws AdaptationException {
         boolean any = false;
         boolean all = true;
         for (CompiledPart part : parts) {
@@ -155,7 +155,8 @@ final class ComputeRule implements Rule {
         }
     }
 
-    private @Nullable JsonNode value(CompiledPart part, Message message, JsonSlot base) throws AdaptationException {
+    private @Nullable JsonNode value(CompiledPart part, AdaptedMessage message, JsonSlot base)
+            throws AdaptationException {
         if (part.spot != null) {
             return part.spot.get(message);
         }

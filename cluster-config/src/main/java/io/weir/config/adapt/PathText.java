@@ -1,7 +1,7 @@
 package io.weir.config.adapt;
 
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.RuleCompiler.RuleCondition;
 import io.weir.protocol.http.value.PercentEncoding;
 import java.util.Arrays;

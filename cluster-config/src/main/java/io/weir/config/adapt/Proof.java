@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.json.JsonPointer;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.Form;
@@ -40,7 +40,7 @@ public final class Proof {
         try {
             VersionOperation operation =
                     VersionOperation.of(example.method(), example.path().equals("/") ? "" : example.path());
-            Message message =
+            AdaptedMessage message =
                     example.isRequest() ? request(operation, body) : answer(operation, example.status(), body);
             return Difference.of(JsonBody.constant(example.becomes()), message.body())
                     .map(difference -> "does not match the result: " + difference);
@@ -70,23 +70,23 @@ public final class Proof {
     private Optional<String> roundTrip(JsonNode body) {
         JsonNode there = body.deepCopy();
         try {
-            Message request = request(POST, there);
+            AdaptedMessage request = request(POST, there);
             JsonNode sent = request.body();
-            Message answer = answer(POST, OK, sent == null ? there : sent);
+            AdaptedMessage answer = answer(POST, OK, sent == null ? there : sent);
             return Difference.of(body, answer.body());
         } catch (AdaptationException e) {
             return Optional.of(e.reason());
         }
     }
 
-    private Message request(VersionOperation operation, JsonNode body) throws AdaptationException {
-        Message message = Message.request(operation, "", name -> null, body, true);
+    private AdaptedMessage request(VersionOperation operation, JsonNode body) throws AdaptationException {
+        AdaptedMessage message = AdaptedMessage.request(operation, "", name -> null, body, true);
         chain.request(message);
         return message;
     }
 
-    private Message answer(VersionOperation operation, int status, JsonNode body) throws AdaptationException {
-        Message message = Message.answer(List.of(operation), status, name -> null, body);
+    private AdaptedMessage answer(VersionOperation operation, int status, JsonNode body) throws AdaptationException {
+        AdaptedMessage message = AdaptedMessage.answer(List.of(operation), status, name -> null, body);
         chain.answer(message);
         return message;
     }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** One rule, compiled. Immutable. */
 interface Rule {
-    void apply(Message message) throws AdaptationException;
+    void apply(AdaptedMessage message) throws AdaptationException;
 
     /** Moves or copies a value within the body, or within each visited element. */
     record BodyMove(WildcardPointer from, WildcardPointer to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             if (from.hasSamePrefix(to)) {
                 from.visit(message, base -> move(message, base));
             } else {
@@ -29,7 +29,7 @@ interface Rule {
             }
         }
 
-        private void move(Message message, JsonSlot base) throws AdaptationException {
+        private void move(AdaptedMessage message, JsonSlot base) throws AdaptationException {
             JsonSlot slot = from.find(base);
             JsonNode value = slot == null ? null : slot.get();
             if (slot == null || value == null) {
@@ -49,7 +49,7 @@ interface Rule {
         }
 
         /** Copies one value to many locations. A partial update with only one side would make them inconsistent. */
-        private void spread(Message message) throws AdaptationException {
+        private void spread(AdaptedMessage message) throws AdaptationException {
             JsonSlot root = new JsonSlot.Root(message);
             JsonSlot slot = from.find(root);
             JsonNode value = slot == null ? null : slot.get();
@@ -70,7 +70,7 @@ interface Rule {
             }
         }
 
-        private void put(Message message, JsonSlot base, JsonNode value) throws AdaptationException {
+        private void put(AdaptedMessage message, JsonSlot base, JsonNode value) throws AdaptationException {
             if (message.isPartial()) {
                 to.checkPartial(base);
             }
@@ -84,7 +84,7 @@ interface Rule {
     /** Moves a body value to a parameter. */
     record BodyToParameter(WildcardPointer from, ParameterPlace to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             JsonSlot root = new JsonSlot.Root(message);
             JsonSlot slot = to.takes(message) ? from.find(root) : null;
             JsonNode value = slot == null ? null : slot.get();
@@ -106,7 +106,7 @@ interface Rule {
     /** Moves a parameter into the body. */
     record ParameterToBody(ParameterPlace from, WildcardPointer to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             JsonNode value = message.acceptsBodyValue() ? from.get(message) : null;
             if (value == null) {
                 return;
@@ -131,7 +131,7 @@ interface Rule {
     /** Moves one parameter to another. */
     record ParameterMove(ParameterPlace from, ParameterPlace to, boolean stays, Form as) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             JsonNode value = to.takes(message) ? from.get(message) : null;
             if (value == null) {
                 return;
@@ -146,7 +146,7 @@ interface Rule {
     /** @param onlyWhereNone keeps an existing value */
     record Put(WildcardPointer at, JsonNode value, boolean onlyWhereNone) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             if (message.body() == null) {
                 return;
             }
@@ -165,7 +165,7 @@ interface Rule {
     /** Sets a parameter. */
     record PutParameter(ParameterPlace at, JsonNode value, boolean onlyWhereNone) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             if (at.takes(message) && (!onlyWhereNone || at.get(message) == null)) {
                 at.put(message, value);
             }
@@ -179,7 +179,7 @@ interface Rule {
         }
 
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             for (WildcardPointer one : used) {
                 one.visit(message, base -> {
                     JsonSlot slot = one.find(base);
@@ -201,7 +201,7 @@ interface Rule {
 
     record DropParameter(ParameterPlace at) implements Rule {
         @Override
-        public void apply(Message message) {
+        public void apply(AdaptedMessage message) {
             at.remove(message);
         }
     }
@@ -213,7 +213,7 @@ interface Rule {
 
     record Replace(WildcardPointer at, Change change) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             at.visit(message, base -> {
                 JsonSlot slot = at.find(base);
                 JsonNode value = slot == null ? null : slot.get();
@@ -232,7 +232,7 @@ interface Rule {
 
     record ReplaceParameter(ParameterPlace at, Change change) implements Rule {
         @Override
-        public void apply(Message message) throws AdaptationException {
+        public void apply(AdaptedMessage message) throws AdaptationException {
             JsonNode value = at.get(message);
             if (value == null) {
                 return;
@@ -271,7 +271,7 @@ interface Rule {
 
     record Statuses(Map<Integer, Integer> statuses) implements Rule {
         @Override
-        public void apply(Message message) {
+        public void apply(AdaptedMessage message) {
             message.status(statuses.getOrDefault(message.status(), message.status()));
         }
     }
@@ -282,7 +282,7 @@ interface Rule {
 
         /** A string, an array of strings if repeated, or null if absent. */
         @Nullable
-        JsonNode get(Message message) throws AdaptationException {
+        JsonNode get(AdaptedMessage message) throws AdaptationException {
             return switch (place.kind()) {
                 case QUERY -> node(message.queryText().values(place.name()));
                 case HEADER -> {
@@ -308,11 +308,11 @@ interface Rule {
         }
 
         /** Whether a value can be written here. A path parameter needs a placeholder in the target path. */
-        boolean takes(Message message) {
+        boolean takes(AdaptedMessage message) {
             return place.kind() != ValuePlace.Kind.PATH || message.pathText().takes(place.name());
         }
 
-        void remove(Message message) {
+        void remove(AdaptedMessage message) {
             switch (place.kind()) {
                 case QUERY -> message.queryText().remove(place.name());
                 case HEADER -> message.field(place.name(), Optional.empty());
@@ -321,7 +321,7 @@ interface Rule {
             }
         }
 
-        void put(Message message, JsonNode value) throws AdaptationException {
+        void put(AdaptedMessage message, JsonNode value) throws AdaptationException {
             if (value.isNull()) {
                 remove(message);
                 return;

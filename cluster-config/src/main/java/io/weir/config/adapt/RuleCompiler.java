@@ -2,7 +2,7 @@ package io.weir.config.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.PathText.PathRule;
 import io.weir.config.adapt.Rule.ParameterPlace;
 import io.weir.config.model.AdaptationRule;
@@ -128,7 +128,7 @@ final class RuleCompiler {
      * @param usesBody whether it reads or changes the body
      */
     record GuardedRule(RuleCondition when, boolean usesBody, Rule rule) {
-        void apply(Message message, VersionOperation operation) throws AdaptationException {
+        void apply(AdaptedMessage message, VersionOperation operation) throws AdaptationException {
             if (when.matches(operation)) {
                 if (usesBody && !(rule instanceof Rule.ParameterToBody)) {
                     message.checkReadable();

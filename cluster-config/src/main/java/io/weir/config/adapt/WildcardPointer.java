@@ -56,7 +56,7 @@ final class WildcardPointer {
     }
 
     /** Visits in reverse order, so that elements can be removed. */
-    void visit(Message message, Visit visit) throws AdaptationException {
+    void visit(AdaptedMessage message, Visit visit) throws AdaptationException {
         visit(new JsonSlot.Root(message), 0, visit);
     }
 
@@ -155,7 +155,7 @@ final class WildcardPointer {
     }
 
     /** Whether the body has any value at the location of the visited array. */
-    boolean isArrayNamed(Message message) {
+    boolean isArrayNamed(AdaptedMessage message) {
         JsonNode node = message.body();
         for (String token : each) {
             JsonSlot next = token.equals(EACH) ? null : child(node, token);
@@ -195,7 +195,7 @@ final class WildcardPointer {
         JsonNode take();
 
         /** The whole body. */
-        record Root(Message message) implements JsonSlot {
+        record Root(AdaptedMessage message) implements JsonSlot {
             @Override
             public @Nullable JsonNode get() {
                 return message.body();

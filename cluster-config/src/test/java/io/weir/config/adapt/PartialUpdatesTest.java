@@ -3,7 +3,7 @@ package io.weir.config.adapt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,8 +60,8 @@ final class PartialUpdatesTest {
             """)
     void losesNothing(String method, String rules, String body, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(RulesTest.adaptation("[ " + rules + " ]", "[]")));
-        Message message =
-                Message.request(VersionOperation.of(method, "/7/x"), "", name -> null, JsonBody.constant(body), true);
+        AdaptedMessage message = AdaptedMessage.request(
+                VersionOperation.of(method, "/7/x"), "", name -> null, JsonBody.constant(body), true);
         String became;
         try {
             chain.request(message);

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -114,8 +114,8 @@ final class RandomChangesTest {
                 String method = own == null ? "POST" : random.nextInt(4) == 0 ? "PUT" : "PATCH";
                 boolean partial = method.equals("PATCH");
                 ObjectNode body = body(random, partial ? 4 : 2);
-                Message message =
-                        Message.request(VersionOperation.of(method, ""), "", name -> null, body.deepCopy(), true);
+                AdaptedMessage message = AdaptedMessage.request(
+                        VersionOperation.of(method, ""), "", name -> null, body.deepCopy(), true);
                 try {
                     chain.request(message);
                 } catch (AdaptationException e) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.Form;
 import io.weir.config.model.AdaptationRule.MapValues;
@@ -43,10 +43,11 @@ final class RandomReturnsTest {
             Adaptation adaptation = new Adaptation("v2", 1024, there, back, List.of(), List.of(), Optional.empty());
             AdaptationChain chain = AdaptationChain.of(List.of(adaptation));
             JsonNode body = object(random, 0);
-            Message request =
-                    Message.request(VersionOperation.of("POST", ""), "", name -> null, body.deepCopy(), false);
+            AdaptedMessage request =
+                    AdaptedMessage.request(VersionOperation.of("POST", ""), "", name -> null, body.deepCopy(), false);
             chain.request(request);
-            Message answer = Message.answer(List.of(VersionOperation.of("GET", "")), 200, name -> null, request.body());
+            AdaptedMessage answer =
+                    AdaptedMessage.answer(List.of(VersionOperation.of("GET", "")), 200, name -> null, request.body());
             chain.answer(answer);
             assertThat(answer.body()).as("seed %s: %s", seed, there).isEqualTo(body);
             assertThat(new Proof(adaptation).checkRoundTrip())
@@ -69,8 +70,8 @@ final class RandomReturnsTest {
             AdaptationChain chain = AdaptationChain.of(
                     List.of(new Adaptation("v2", 1024, rules, List.of(), List.of(), List.of(), Optional.empty())));
             JsonNode body = random.nextInt(4) == 0 ? value(random, 0) : object(random, 0);
-            Message message =
-                    Message.request(VersionOperation.of("POST", "/x/7"), "a=1&b=%zz&a=2", name -> "h", body, true);
+            AdaptedMessage message = AdaptedMessage.request(
+                    VersionOperation.of("POST", "/x/7"), "a=1&b=%zz&a=2", name -> "h", body, true);
             try {
                 chain.request(message);
                 JsonBody.bytes(message.body() == null ? body : message.body());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Message.VersionOperation;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.DocumentReader;
 import java.util.Arrays;
@@ -74,8 +74,8 @@ final class RulesTest {
             """)
     void bodies(String rule, String body, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation("[ " + rule + " ]", "[]")));
-        Message message =
-                Message.request(VersionOperation.of("POST", ""), "", name -> null, JsonBody.constant(body), true);
+        AdaptedMessage message = AdaptedMessage.request(
+                VersionOperation.of("POST", ""), "", name -> null, JsonBody.constant(body), true);
         if (becomes.startsWith("!")) {
             assertThat(refusal(chain, message)).as(because).isEqualTo(becomes.substring(1));
             return;
@@ -85,7 +85,7 @@ final class RulesTest {
         assertThat(message.isModified()).as("%s is told", because).isEqualTo(!body.equals(becomes));
     }
 
-    private static String refusal(AdaptationChain chain, Message message) {
+    private static String refusal(AdaptationChain chain, AdaptedMessage message) {
         try {
             chain.request(message);
             return "none";
@@ -127,7 +127,7 @@ final class RulesTest {
                 ? Map.of()
                 : Map.of(fields.substring(0, fields.indexOf(':')), fields.substring(fields.indexOf(':') + 1));
         JsonNode tree = body.equals("-") ? null : JsonBody.constant(body.replace("\\\\", "\\"));
-        Message message = Message.request(
+        AdaptedMessage message = AdaptedMessage.request(
                 VersionOperation.of("POST", "/a"), query == null ? "" : query, came::get, tree, tree == null);
         if (becomes.startsWith("!")) {
             assertThat(refusal(chain, message)).as(because).isEqualTo(becomes.substring(1));
@@ -161,7 +161,8 @@ final class RulesTest {
             """)
     void paths(String rule, String path, String becomes, String because) throws Exception {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation("[ " + rule + " ]", "[]")));
-        Message message = Message.request(VersionOperation.of("POST", path), "", name -> null, null, false);
+        AdaptedMessage message =
+                AdaptedMessage.request(VersionOperation.of("POST", path), "", name -> null, null, false);
         chain.request(message);
         assertThat(message.path()).as(because).isEqualTo(becomes);
     }
@@ -186,7 +187,7 @@ final class RulesTest {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation(
                 "[ { path: { from: /customer, to: \"/customers/{id}\" } }, { move: { from: /id, to: \"path:id\" } } ]",
                 "[]")));
-        Message message = Message.request(
+        AdaptedMessage message = AdaptedMessage.request(
                 VersionOperation.of("POST", "/customer"), "", name -> null, JsonBody.constant(body), false);
         if (becomes.equals("!")) {
             assertThat(refusal(chain, message)).as(because).contains("path:id");
@@ -201,7 +202,7 @@ final class RulesTest {
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation(
                 "[ { path: { from: /customer, to: \"/customers/{id}\" } }, { move: { from: /id, to: \"path:id\" } } ]",
                 "[]")));
-        Message message = Message.request(
+        AdaptedMessage message = AdaptedMessage.request(
                 VersionOperation.of("POST", "/other"), "", name -> null, JsonBody.constant("{\"id\":\"/\"}"), false);
         chain.request(message);
         assertThat(String.valueOf(message.body())).isEqualTo("{\"id\":\"/\"}");
@@ -213,7 +214,8 @@ final class RulesTest {
                 adaptation("[]", "[ { rename: { from: /b, to: /a } }, { status: { 202: 200 } } ]"),
                 adaptation("[]", "[ { rename: { from: /c, to: /b } }, { status: { 201: 202 } } ]")));
         VersionOperation get = VersionOperation.of("GET", "");
-        Message message = Message.answer(List.of(get, get), 201, name -> null, JsonBody.constant("{\"c\":1}"));
+        AdaptedMessage message =
+                AdaptedMessage.answer(List.of(get, get), 201, name -> null, JsonBody.constant("{\"c\":1}"));
         chain.answer(message);
         assertThat(message.status()).isEqualTo(200);
         assertThat(String.valueOf(message.body())).isEqualTo("{\"a\":1}");
@@ -226,7 +228,7 @@ final class RulesTest {
                         + "{ move: { from: /b, to: /a/b } }")
                 .collect(Collectors.joining(", ", "[ ", " ]"));
         AdaptationChain chain = AdaptationChain.of(List.of(adaptation(rules, "[]")));
-        Message message = Message.request(
+        AdaptedMessage message = AdaptedMessage.request(
                 VersionOperation.of("POST", ""), "", name -> null, JsonBody.constant("{\"a\":{\"x\":[1,2,3]}}"), false);
         assertThat(refusal(chain, message)).isEqualTo("its values are copied too often");
     }

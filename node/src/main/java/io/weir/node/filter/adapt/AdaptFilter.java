@@ -2,9 +2,9 @@ package io.weir.node.filter.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.AdaptedMessage;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.JsonBody;
-import io.weir.config.adapt.Message;
-import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;
@@ -65,7 +65,7 @@ final class AdaptFilter implements Filter {
     }
 
     /** The adapted request or a problem; {@code body} is set if it changed. */
-    private record Adapted(Message message, byte @Nullable [] body, @Nullable Problem refused) {}
+    private record Adapted(AdaptedMessage message, byte @Nullable [] body, @Nullable Problem refused) {}
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
@@ -99,7 +99,7 @@ final class AdaptFilter implements Filter {
 
     /** Rejects a non-JSON body that a rule needs, unless it turns out to be empty. */
     private Outcome unread(FilterContext exchange, AdaptInput asked) {
-        Adapted adapted = adapted(Message.unread(asked.operation, asked.query, asked.fields::get));
+        Adapted adapted = adapted(AdaptedMessage.unread(asked.operation, asked.query, asked.fields::get));
         if (!NOT_JSON.equals(adapted.refused) || exchange.body().length() > 0) {
             return conclude(exchange, adapted);
         }
@@ -132,8 +132,8 @@ final class AdaptFilter implements Filter {
      */
     private record AdaptInput(
             VersionOperation operation, String query, Map<String, String> fields, String charset, boolean mayGetBody) {
-        Message message(@Nullable JsonNode body) {
-            return Message.request(operation, query, fields::get, body, mayGetBody);
+        AdaptedMessage message(@Nullable JsonNode body) {
+            return AdaptedMessage.request(operation, query, fields::get, body, mayGetBody);
         }
     }
 
@@ -168,7 +168,7 @@ final class AdaptFilter implements Filter {
         return tree == null ? new Adapted(asked.message(null), null, read.refused()) : adapted(asked.message(tree));
     }
 
-    private Adapted adapted(Message message) {
+    private Adapted adapted(AdaptedMessage message) {
         try {
             version.chain().request(message);
         } catch (AdaptationException e) {
@@ -194,7 +194,7 @@ final class AdaptFilter implements Filter {
             }
             return deny(exchange, refused);
         }
-        Message message = adapted.message;
+        AdaptedMessage message = adapted.message;
         message.fields()
                 .forEach((name, value) -> value.ifPresentOrElse(
                         text -> exchange.request().setHeader(FieldName.of(name), text),
@@ -222,7 +222,7 @@ final class AdaptFilter implements Filter {
         }
     }
 
-    private void name(FilterContext exchange, Message message) {
+    private void name(FilterContext exchange, AdaptedMessage message) {
         VersionNaming naming = version.naming();
         exchange.request()
                 .setTarget(exchange.request().method(), naming.path(message.path()), naming.query(message.query()));

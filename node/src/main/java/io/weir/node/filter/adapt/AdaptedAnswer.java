@@ -2,9 +2,9 @@ package io.weir.node.filter.adapt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
+import io.weir.config.adapt.AdaptedMessage;
+import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.JsonBody;
-import io.weir.config.adapt.Message;
-import io.weir.config.adapt.Message.VersionOperation;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;
@@ -118,7 +118,7 @@ final class AdaptedAnswer implements AnswerTranslation {
 
     /** Sends the adapted head and passes the body through. */
     private void pass(Answer to) {
-        Message message = Message.answer(operations, status, fields::value, null);
+        AdaptedMessage message = AdaptedMessage.answer(operations, status, fields::value, null);
         try {
             version.chain().answer(message);
         } catch (AdaptationException e) {
@@ -148,7 +148,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         to.end();
     }
 
-    private void take(Message message) {
+    private void take(AdaptedMessage message) {
         message.fields()
                 .forEach((name, value) ->
                         value.ifPresentOrElse(text -> fields.set(name, text), () -> fields.remove(name)));
@@ -173,7 +173,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         ByteArrayOutputStream kept = body;
         byte[] bytes = kept == null ? new byte[0] : kept.toByteArray();
         if (bytes.length == 0) {
-            Message message = Message.answer(operations, status, fields::value, null);
+            AdaptedMessage message = AdaptedMessage.answer(operations, status, fields::value, null);
             try {
                 version.chain().answer(message);
                 take(message);
@@ -211,7 +211,7 @@ final class AdaptedAnswer implements AnswerTranslation {
             Problem refused = read.refused();
             return to -> bad(refused == null ? "The response is not JSON" : reason(refused), to);
         }
-        Message message = Message.answer(operations, status, fields::value, tree);
+        AdaptedMessage message = AdaptedMessage.answer(operations, status, fields::value, tree);
         try {
             version.chain().answer(message);
         } catch (AdaptationException e) {
@@ -235,7 +235,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         return refused.detail().isEmpty() ? refused.title() : refused.title() + ": " + refused.detail();
     }
 
-    private void send(Message message, byte[] told, Answer to) {
+    private void send(AdaptedMessage message, byte[] told, Answer to) {
         take(message);
         boolean bodiless = isBodiless(message.status());
         if (!bodiless) {

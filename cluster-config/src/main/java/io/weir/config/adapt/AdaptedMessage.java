@@ -20,7 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A request or response being adapted. Mutable, not thread-safe. */
-public final class Message {
+public final class AdaptedMessage {
     /** Limit on values copied per message. Rules that copy their own copies could exhaust memory. */
     private static final int MAX_COPIED = 1_000_000;
 
@@ -38,7 +38,7 @@ public final class Message {
     /** Names of used members by their parent object; null until needed. */
     private @Nullable Map<JsonNode, Set<String>> used;
 
-    private Message(
+    private AdaptedMessage(
             List<VersionOperation> operations,
             Function<String, @Nullable String> came,
             boolean mayGetBody,
@@ -61,20 +61,21 @@ public final class Message {
      * @param body null if absent or unusable by rules
      * @param mayGetBody whether moving a parameter may create a body
      */
-    public static Message request(
+    public static AdaptedMessage request(
             VersionOperation operation,
             String query,
             Function<String, @Nullable String> fields,
             @Nullable JsonNode body,
             boolean mayGetBody) {
         List<VersionOperation> operations = new ArrayList<>(List.of(operation));
-        return new Message(
+        return new AdaptedMessage(
                 operations, fields, mayGetBody, new QueryText(query), new PathText(operation.path()), body, 0);
     }
 
     /** A request with a non-JSON body. Only rules that do not need the body can run. */
-    public static Message unread(VersionOperation operation, String query, Function<String, @Nullable String> fields) {
-        Message message = request(operation, query, fields, null, false);
+    public static AdaptedMessage unread(
+            VersionOperation operation, String query, Function<String, @Nullable String> fields) {
+        AdaptedMessage message = request(operation, query, fields, null, false);
         message.unread = true;
         return message;
     }
@@ -84,12 +85,12 @@ public final class Message {
      *
      * @param operations {@link #operations} of the request
      */
-    public static Message answer(
+    public static AdaptedMessage answer(
             List<VersionOperation> operations,
             int status,
             Function<String, @Nullable String> fields,
             @Nullable JsonNode body) {
-        return new Message(operations, fields, false, new QueryText(""), new PathText(""), body, status);
+        return new AdaptedMessage(operations, fields, false, new QueryText(""), new PathText(""), body, status);
     }
 
     /** The request's operation in each version it has passed, starting with the client's. */
