@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.adapt.Proof;
+import io.weir.config.adapt.AdaptationVerifier;
 import io.weir.config.adapt.RulePlaces;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
@@ -111,7 +111,7 @@ final class AdaptationReader {
     }
 
     private static void prove(Adaptation adaptation, Fields fields, List<Fields> places) {
-        Proof proof = new Proof(adaptation);
+        AdaptationVerifier proof = new AdaptationVerifier(adaptation);
         prove(proof, adaptation.examples(), places);
         Optional<String> back = proof.checkRoundTrip();
         back.ifPresent(wrong -> fields.mistake(
@@ -120,7 +120,7 @@ final class AdaptationReader {
                 "the opposite rules in the opposite order"));
     }
 
-    static void prove(Proof proof, List<Adaptation.Example> examples, List<Fields> places) {
+    static void prove(AdaptationVerifier proof, List<Adaptation.Example> examples, List<Fields> places) {
         for (int i = 0; i < places.size(); i++) {
             Fields at = places.get(i);
             proof.checkExample(examples.get(i))

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.adapt.Proof;
+import io.weir.config.adapt.AdaptationVerifier;
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.GatewayDocument;
@@ -45,7 +45,7 @@ public final class ExampleFile {
             examples.add(AdaptationReader.example(reading, item, Path.ROOT.item(examples.size()), places));
         }
         if (mistakes.isEmpty()) {
-            AdaptationReader.prove(new Proof(adaptation), examples, places);
+            AdaptationReader.prove(new AdaptationVerifier(adaptation), examples, places);
         }
     }
 

@@ -39,7 +39,7 @@ final class RandomReturnsTest {
             List<AdaptationRule> there = new ArrayList<>();
             List<AdaptationRule> back = new ArrayList<>();
             rules(random, there, back);
-            assertThat(Proof.undo(there, back)).as("seed %s", seed).isEqualTo(!there.isEmpty());
+            assertThat(AdaptationVerifier.undo(there, back)).as("seed %s", seed).isEqualTo(!there.isEmpty());
             Adaptation adaptation = new Adaptation("v2", 1024, there, back, List.of(), List.of(), Optional.empty());
             AdaptationChain chain = AdaptationChain.of(List.of(adaptation));
             JsonNode body = object(random, 0);
@@ -50,7 +50,7 @@ final class RandomReturnsTest {
                     AdaptedMessage.answer(List.of(VersionOperation.of("GET", "")), 200, name -> null, request.body());
             chain.answer(answer);
             assertThat(answer.body()).as("seed %s: %s", seed, there).isEqualTo(body);
-            assertThat(new Proof(adaptation).checkRoundTrip())
+            assertThat(new AdaptationVerifier(adaptation).checkRoundTrip())
                     .as("seed %s", seed)
                     .isEmpty();
         }

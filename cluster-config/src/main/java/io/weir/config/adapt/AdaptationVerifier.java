@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies an adaptation against its examples and by round trip. Pure. */
-public final class Proof {
+public final class AdaptationVerifier {
     private static final int ELEMENTS = 2;
     private static final int OK = 200;
     private static final VersionOperation POST = VersionOperation.of("POST", "");
@@ -29,7 +29,7 @@ public final class Proof {
     private final AdaptationChain chain;
 
     /** @param adaptation must be valid */
-    public Proof(Adaptation adaptation) {
+    public AdaptationVerifier(Adaptation adaptation) {
         this.adaptation = adaptation;
         this.chain = AdaptationChain.of(List.of(adaptation));
     }
