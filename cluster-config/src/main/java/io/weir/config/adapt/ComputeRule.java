@@ -3,7 +3,7 @@ package io.weir.config.adapt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.Rule.ParameterPlace;
+import io.weir.config.adapt.CompiledRule.ParameterPlace;
 import io.weir.config.adapt.WildcardPointer.JsonSlot;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code compute} rule: builds a string from other values. Immutable. */
-final class ComputeRule implements Rule {
+final class ComputeRule implements CompiledRule {
     private static final int MAX_LENGTH = 65_536;
 
     /** A template part: a literal or a reference to a value. */

@@ -3,8 +3,8 @@ package io.weir.config.adapt;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
+import io.weir.config.adapt.CompiledRule.ParameterPlace;
 import io.weir.config.adapt.PathText.PathRule;
-import io.weir.config.adapt.Rule.ParameterPlace;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.AdaptationRule.When;
@@ -57,19 +57,19 @@ final class RuleCompiler {
         return List.copyOf(choices);
     }
 
-    private static Rule drop(ValuePlace place, List<ValuePlace> used) {
+    private static CompiledRule drop(ValuePlace place, List<ValuePlace> used) {
         if (!place.inBody()) {
-            return new Rule.DropParameter(new ParameterPlace(place));
+            return new CompiledRule.DropParameter(new ParameterPlace(place));
         }
         List<WildcardPointer> within = used.stream()
                 .filter(one -> (one.name() + "/").startsWith(place.name() + "/"))
                 .distinct()
                 .map(one -> WildcardPointer.of(one.name()))
                 .toList();
-        return new Rule.Drop(WildcardPointer.of(place.name()), within);
+        return new CompiledRule.Drop(WildcardPointer.of(place.name()), within);
     }
 
-    private static Rule rule(AdaptationRule rule) {
+    private static CompiledRule rule(AdaptationRule rule) {
         if (rule instanceof AdaptationRule.Move move) {
             return move(move);
         } else if (rule instanceof AdaptationRule.Default by) {
@@ -79,47 +79,49 @@ final class RuleCompiler {
         } else if (rule instanceof AdaptationRule.Compute compute) {
             return new ComputeRule(compute.at(), compute.template());
         } else if (rule instanceof AdaptationRule.Convert convert) {
-            return replace(convert.at(), new Rule.Conversion(convert.to(), convert.at()));
+            return replace(convert.at(), new CompiledRule.Conversion(convert.to(), convert.at()));
         } else if (rule instanceof AdaptationRule.MapValues map) {
             return replace(map.at(), table(map));
         } else if (rule instanceof AdaptationRule.Status status) {
-            return new Rule.Statuses(status.statuses());
+            return new CompiledRule.Statuses(status.statuses());
         }
         throw new IllegalStateException("unsupported rule " + rule);
     }
 
-    private static Rule move(AdaptationRule.Move move) {
+    private static CompiledRule move(AdaptationRule.Move move) {
         boolean stays = move.word() == AdaptationRule.Word.COPY;
         ValuePlace from = move.from();
         ValuePlace to = move.to();
         if (from.inBody()) {
             WildcardPointer pointer = WildcardPointer.of(from.name());
             return to.inBody()
-                    ? new Rule.BodyMove(pointer, WildcardPointer.of(to.name()), stays, move.as())
-                    : new Rule.BodyToParameter(pointer, new ParameterPlace(to), stays, move.as());
+                    ? new CompiledRule.BodyMove(pointer, WildcardPointer.of(to.name()), stays, move.as())
+                    : new CompiledRule.BodyToParameter(pointer, new ParameterPlace(to), stays, move.as());
         }
         return to.inBody()
-                ? new Rule.ParameterToBody(new ParameterPlace(from), WildcardPointer.of(to.name()), stays, move.as())
-                : new Rule.ParameterMove(new ParameterPlace(from), new ParameterPlace(to), stays, move.as());
+                ? new CompiledRule.ParameterToBody(
+                        new ParameterPlace(from), WildcardPointer.of(to.name()), stays, move.as())
+                : new CompiledRule.ParameterMove(new ParameterPlace(from), new ParameterPlace(to), stays, move.as());
     }
 
-    private static Rule put(ValuePlace at, String json, boolean onlyWhereNone) {
+    private static CompiledRule put(ValuePlace at, String json, boolean onlyWhereNone) {
         JsonNode value = JsonBody.constant(json);
         return at.inBody()
-                ? new Rule.Put(WildcardPointer.of(at.name()), value, onlyWhereNone)
-                : new Rule.PutParameter(new ParameterPlace(at), value, onlyWhereNone);
+                ? new CompiledRule.Put(WildcardPointer.of(at.name()), value, onlyWhereNone)
+                : new CompiledRule.PutParameter(new ParameterPlace(at), value, onlyWhereNone);
     }
 
-    private static Rule replace(ValuePlace at, Rule.Change change) {
+    private static CompiledRule replace(ValuePlace at, CompiledRule.Change change) {
         return at.inBody()
-                ? new Rule.Replace(WildcardPointer.of(at.name()), change)
-                : new Rule.ReplaceParameter(new ParameterPlace(at), change);
+                ? new CompiledRule.Replace(WildcardPointer.of(at.name()), change)
+                : new CompiledRule.ReplaceParameter(new ParameterPlace(at), change);
     }
 
-    private static Rule.Table table(AdaptationRule.MapValues map) {
+    private static CompiledRule.Table table(AdaptationRule.MapValues map) {
         Map<String, JsonNode> values = new LinkedHashMap<>();
         map.values().forEach((text, json) -> values.put(text, JsonBody.constant(json)));
-        return new Rule.Table(values, map.otherwise().map(JsonBody::constant).orElse(null));
+        return new CompiledRule.Table(
+                values, map.otherwise().map(JsonBody::constant).orElse(null));
     }
 
     /**
@@ -127,10 +129,10 @@ final class RuleCompiler {
      *
      * @param usesBody whether it reads or changes the body
      */
-    record GuardedRule(RuleCondition when, boolean usesBody, Rule rule) {
+    record GuardedRule(RuleCondition when, boolean usesBody, CompiledRule rule) {
         void apply(AdaptedMessage message, VersionOperation operation) throws AdaptationException {
             if (when.matches(operation)) {
-                if (usesBody && !(rule instanceof Rule.ParameterToBody)) {
+                if (usesBody && !(rule instanceof CompiledRule.ParameterToBody)) {
                     message.checkReadable();
                 }
                 rule.apply(message);

@@ -15,11 +15,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One rule, compiled. Immutable. */
-interface Rule {
+interface CompiledRule {
     void apply(AdaptedMessage message) throws AdaptationException;
 
     /** Moves or copies a value within the body, or within each visited element. */
-    record BodyMove(WildcardPointer from, WildcardPointer to, boolean stays, Form as) implements Rule {
+    record BodyMove(WildcardPointer from, WildcardPointer to, boolean stays, Form as) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             if (from.hasSamePrefix(to)) {
@@ -82,7 +82,7 @@ interface Rule {
     }
 
     /** Moves a body value to a parameter. */
-    record BodyToParameter(WildcardPointer from, ParameterPlace to, boolean stays, Form as) implements Rule {
+    record BodyToParameter(WildcardPointer from, ParameterPlace to, boolean stays, Form as) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             JsonSlot root = new JsonSlot.Root(message);
@@ -104,7 +104,7 @@ interface Rule {
     }
 
     /** Moves a parameter into the body. */
-    record ParameterToBody(ParameterPlace from, WildcardPointer to, boolean stays, Form as) implements Rule {
+    record ParameterToBody(ParameterPlace from, WildcardPointer to, boolean stays, Form as) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             JsonNode value = message.acceptsBodyValue() ? from.get(message) : null;
@@ -129,7 +129,7 @@ interface Rule {
     }
 
     /** Moves one parameter to another. */
-    record ParameterMove(ParameterPlace from, ParameterPlace to, boolean stays, Form as) implements Rule {
+    record ParameterMove(ParameterPlace from, ParameterPlace to, boolean stays, Form as) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             JsonNode value = to.takes(message) ? from.get(message) : null;
@@ -144,7 +144,7 @@ interface Rule {
     }
 
     /** @param onlyWhereNone keeps an existing value */
-    record Put(WildcardPointer at, JsonNode value, boolean onlyWhereNone) implements Rule {
+    record Put(WildcardPointer at, JsonNode value, boolean onlyWhereNone) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             if (message.body() == null) {
@@ -163,7 +163,7 @@ interface Rule {
     }
 
     /** Sets a parameter. */
-    record PutParameter(ParameterPlace at, JsonNode value, boolean onlyWhereNone) implements Rule {
+    record PutParameter(ParameterPlace at, JsonNode value, boolean onlyWhereNone) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             if (at.takes(message) && (!onlyWhereNone || at.get(message) == null)) {
@@ -173,7 +173,7 @@ interface Rule {
     }
 
     /** @param used inputs of earlier rules, which are dropped only where those rules used them */
-    record Drop(WildcardPointer at, List<WildcardPointer> used) implements Rule {
+    record Drop(WildcardPointer at, List<WildcardPointer> used) implements CompiledRule {
         public Drop {
             used = List.copyOf(used);
         }
@@ -199,7 +199,7 @@ interface Rule {
         }
     }
 
-    record DropParameter(ParameterPlace at) implements Rule {
+    record DropParameter(ParameterPlace at) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) {
             at.remove(message);
@@ -211,7 +211,7 @@ interface Rule {
         JsonNode of(JsonNode value) throws AdaptationException;
     }
 
-    record Replace(WildcardPointer at, Change change) implements Rule {
+    record Replace(WildcardPointer at, Change change) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             at.visit(message, base -> {
@@ -230,7 +230,7 @@ interface Rule {
         }
     }
 
-    record ReplaceParameter(ParameterPlace at, Change change) implements Rule {
+    record ReplaceParameter(ParameterPlace at, Change change) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) throws AdaptationException {
             JsonNode value = at.get(message);
@@ -269,7 +269,7 @@ interface Rule {
         }
     }
 
-    record Statuses(Map<Integer, Integer> statuses) implements Rule {
+    record Statuses(Map<Integer, Integer> statuses) implements CompiledRule {
         @Override
         public void apply(AdaptedMessage message) {
             message.status(statuses.getOrDefault(message.status(), message.status()));
