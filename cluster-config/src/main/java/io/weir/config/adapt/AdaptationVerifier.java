@@ -191,7 +191,7 @@ public final class AdaptationVerifier {
 
     private static boolean isUndone(Map.Entry<String, String> entry, MapValues back) {
         JsonNode to = JsonBody.constant(entry.getValue());
-        String again = Values.isScalar(to) ? back.values().get(Values.text(to)) : null;
+        String again = ScalarValues.isScalar(to) ? back.values().get(ScalarValues.text(to)) : null;
         JsonNode node = again == null ? null : JsonBody.constant(again);
         return node != null && node.isTextual() && node.asText().equals(entry.getKey());
     }

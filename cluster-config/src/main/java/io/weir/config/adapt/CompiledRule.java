@@ -38,7 +38,7 @@ interface CompiledRule {
                 }
                 return;
             }
-            JsonNode moved = Values.converted(stays ? message.copy(value) : value, as, from);
+            JsonNode moved = ScalarValues.converted(stays ? message.copy(value) : value, as, from);
             message.markUsed(slot);
             if (!stays && from.endsAtPrefix()) {
                 base.set(JsonNodeFactory.instance.objectNode());
@@ -53,7 +53,7 @@ interface CompiledRule {
             JsonSlot root = new JsonSlot.Root(message);
             JsonSlot slot = from.find(root);
             JsonNode value = slot == null ? null : slot.get();
-            JsonNode converted = value == null ? null : Values.converted(value, as, from);
+            JsonNode converted = value == null ? null : ScalarValues.converted(value, as, from);
             int[] places = new int[1];
             to.visit(message, base -> {
                 places[0]++;
@@ -95,7 +95,7 @@ interface CompiledRule {
                 return;
             }
             message.markUsed(slot);
-            to.put(message, Values.converted(value, as, from));
+            to.put(message, ScalarValues.converted(value, as, from));
             if (!stays) {
                 slot.take();
                 message.markModified();
@@ -112,7 +112,7 @@ interface CompiledRule {
                 return;
             }
             message.checkReadable();
-            JsonNode converted = Values.converted(value, as, from.place());
+            JsonNode converted = ScalarValues.converted(value, as, from.place());
             if (!stays) {
                 from.remove(message);
             }
@@ -139,7 +139,7 @@ interface CompiledRule {
             if (!stays) {
                 from.remove(message);
             }
-            to.put(message, Values.converted(value, as, from.place()));
+            to.put(message, ScalarValues.converted(value, as, from.place()));
         }
     }
 
@@ -257,7 +257,7 @@ interface CompiledRule {
     record Table(Map<String, JsonNode> values, @Nullable JsonNode otherwise) implements Change {
         @Override
         public JsonNode of(JsonNode value) {
-            JsonNode mapped = Values.isScalar(value) ? values.get(Values.text(value)) : null;
+            JsonNode mapped = ScalarValues.isScalar(value) ? values.get(ScalarValues.text(value)) : null;
             return mapped != null ? mapped : otherwise != null ? otherwise : value;
         }
     }
@@ -265,7 +265,7 @@ interface CompiledRule {
     record Conversion(Form to, ValuePlace at) implements Change {
         @Override
         public JsonNode of(JsonNode value) throws AdaptationException {
-            return Values.converted(value, to, at);
+            return ScalarValues.converted(value, to, at);
         }
     }
 
@@ -342,10 +342,10 @@ interface CompiledRule {
         private List<String> texts(JsonNode value) throws AdaptationException {
             List<String> texts = new ArrayList<>();
             for (JsonNode one : value.isArray() ? value : List.of(value)) {
-                if (!Values.isScalar(one)) {
+                if (!ScalarValues.isScalar(one)) {
                     throw new AdaptationException("the value for " + place + " is not a single value");
                 }
-                texts.add(Values.text(one));
+                texts.add(ScalarValues.text(one));
             }
             return texts;
         }

@@ -119,11 +119,11 @@ final class ComputeRule implements CompiledRule {
                 continue;
             }
             JsonNode value = value(part, message, base);
-            if (value == null || !Values.isScalar(value)) {
+            if (value == null || !ScalarValues.isScalar(value)) {
                 whole = false;
                 continue;
             }
-            text.append(Values.text(value));
+            text.append(ScalarValues.text(value));
             if (text.length() > MAX_LENGTH) {
                 throw new AdaptationException("the value computed for " + at + " is too long");
             }
@@ -145,7 +145,7 @@ final class ComputeRule implements CompiledRule {
                 JsonNode value = from.value(slot);
                 any |= value != null || from.isCleared(slot, null);
                 // Array elements are sent whole, so a missing member is absent, not unchanged.
-                all &= !from.isSingle() || value != null && Values.isScalar(value);
+                all &= !from.isSingle() || value != null && ScalarValues.isScalar(value);
             } else if (part.spot != null) {
                 all &= part.spot.get(message) != null;
             }

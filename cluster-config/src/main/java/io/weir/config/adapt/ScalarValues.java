@@ -10,14 +10,14 @@ import java.math.BigDecimal;
 import java.util.regex.Pattern;
 
 /** Converts scalar values between types. */
-final class Values {
+final class ScalarValues {
     /** Bounded, because converting {@code 1e999999999} would take minutes. */
     private static final Pattern NUMBER =
             Pattern.compile("-?(?:0|[1-9][0-9]{0,59})(?:\\.[0-9]{1,40})?(?:[eE][+-]?[0-9]{1,3})?");
 
     private static final int MAX_ZEROS = 40;
 
-    private Values() {}
+    private ScalarValues() {}
 
     static boolean isScalar(JsonNode value) {
         return value.isTextual() || value.isNumber() || value.isBoolean();
