@@ -19,7 +19,7 @@ public final class AdaptationChain {
 
     /** @param patches whether the request rules address the operations of a JSON Patch */
     private record Step(
-            List<PathText.Choice> paths,
+            List<AdaptedPath.Choice> paths,
             List<GuardedRule> request,
             boolean patches,
             List<GuardedRule> response,

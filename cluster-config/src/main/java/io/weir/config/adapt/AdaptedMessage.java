@@ -29,7 +29,7 @@ public final class AdaptedMessage {
     private final Map<String, Optional<String>> fields = new LinkedHashMap<>();
     private final boolean mayGetBody;
     private final QueryText query;
-    private final PathText path;
+    private final AdaptedPath path;
     private @Nullable JsonNode body;
     private boolean modified;
     private int status;
@@ -43,7 +43,7 @@ public final class AdaptedMessage {
             Function<String, @Nullable String> came,
             boolean mayGetBody,
             QueryText query,
-            PathText path,
+            AdaptedPath path,
             @Nullable JsonNode body,
             int status) {
         this.operations = operations;
@@ -69,7 +69,7 @@ public final class AdaptedMessage {
             boolean mayGetBody) {
         List<VersionOperation> operations = new ArrayList<>(List.of(operation));
         return new AdaptedMessage(
-                operations, fields, mayGetBody, new QueryText(query), new PathText(operation.path()), body, 0);
+                operations, fields, mayGetBody, new QueryText(query), new AdaptedPath(operation.path()), body, 0);
     }
 
     /** A request with a non-JSON body. Only rules that do not need the body can run. */
@@ -90,7 +90,7 @@ public final class AdaptedMessage {
             int status,
             Function<String, @Nullable String> fields,
             @Nullable JsonNode body) {
-        return new AdaptedMessage(operations, fields, false, new QueryText(""), new PathText(""), body, status);
+        return new AdaptedMessage(operations, fields, false, new QueryText(""), new AdaptedPath(""), body, status);
     }
 
     /** The request's operation in each version it has passed, starting with the client's. */
@@ -177,7 +177,7 @@ public final class AdaptedMessage {
                 || all != null && all.getOrDefault(member.object(), Set.of()).contains(member.name());
     }
 
-    PathText pathText() {
+    AdaptedPath pathText() {
         return path;
     }
 

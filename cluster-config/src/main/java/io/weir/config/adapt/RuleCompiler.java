@@ -3,8 +3,8 @@ package io.weir.config.adapt;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
+import io.weir.config.adapt.AdaptedPath.PathRule;
 import io.weir.config.adapt.CompiledRule.ParameterPlace;
-import io.weir.config.adapt.PathText.PathRule;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.AdaptationRule.When;
@@ -46,11 +46,11 @@ final class RuleCompiler {
                         && RulePlaces.read(compute.template()).isEmpty();
     }
 
-    static List<PathText.Choice> paths(List<AdaptationRule> rules) {
-        List<PathText.Choice> choices = new ArrayList<>();
+    static List<AdaptedPath.Choice> paths(List<AdaptationRule> rules) {
+        List<AdaptedPath.Choice> choices = new ArrayList<>();
         for (AdaptationRule rule : rules) {
             if (rule.action() instanceof AdaptationRule.Path path) {
-                choices.add(new PathText.Choice(
+                choices.add(new AdaptedPath.Choice(
                         RuleCondition.of(rule.when(), false), new PathRule(path.from(), path.to())));
             }
         }

@@ -1,7 +1,7 @@
 package io.weir.config.adapt;
 
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
-import io.weir.config.adapt.PathText.PathRule;
+import io.weir.config.adapt.AdaptedPath.PathRule;
 import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.Api.Adaptation;
 import java.util.HashMap;

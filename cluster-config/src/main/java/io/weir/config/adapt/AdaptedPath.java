@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The path after the version prefix, with the matched rule and its parameters. Mutable. */
-final class PathText {
+final class AdaptedPath {
     private String text;
     private final Map<String, String> parameters = new HashMap<>();
     private @Nullable PathRule rule;
@@ -20,7 +20,7 @@ final class PathText {
     /** A path rule with its condition. */
     record Choice(RuleCondition when, PathRule rule) {}
 
-    PathText(String text) {
+    AdaptedPath(String text) {
         this.text = text;
     }
 
