@@ -17,43 +17,44 @@ import java.util.function.Function;
 
 /** Compares two configurations resource by resource, in linear time. */
 public final class DocumentDiff {
-    private final List<Change> changes = new ArrayList<>();
+    private final List<ResourceChange> changes = new ArrayList<>();
 
     private DocumentDiff() {}
 
     /** In configuration order, with removals last within each kind. Reordering is not a change. */
-    public static List<Change> between(GatewayDocument before, GatewayDocument after) {
+    public static List<ResourceChange> between(GatewayDocument before, GatewayDocument after) {
         DocumentDiff diff = new DocumentDiff();
-        diff.compare(Change.Kind.LISTENER, before.listeners(), after.listeners(), Listener::name);
-        diff.compare(Change.Kind.UPSTREAM, before.upstreams(), after.upstreams(), Upstream::name);
-        diff.compare(Change.Kind.POLICY, before.policies(), after.policies(), Policy::name);
-        diff.compare(Change.Kind.API, before.apis(), after.apis(), Api::name);
-        diff.compare(Change.Kind.ROUTE, before.routes(), after.routes(), Route::name);
-        diff.compare(Change.Kind.CONSUMER, before.consumers(), after.consumers(), Consumer::name);
-        diff.compare(Change.Kind.CERTIFICATE, before.certificates(), after.certificates(), Certificate::name);
+        diff.compare(ResourceChange.Kind.LISTENER, before.listeners(), after.listeners(), Listener::name);
+        diff.compare(ResourceChange.Kind.UPSTREAM, before.upstreams(), after.upstreams(), Upstream::name);
+        diff.compare(ResourceChange.Kind.POLICY, before.policies(), after.policies(), Policy::name);
+        diff.compare(ResourceChange.Kind.API, before.apis(), after.apis(), Api::name);
+        diff.compare(ResourceChange.Kind.ROUTE, before.routes(), after.routes(), Route::name);
+        diff.compare(ResourceChange.Kind.CONSUMER, before.consumers(), after.consumers(), Consumer::name);
+        diff.compare(ResourceChange.Kind.CERTIFICATE, before.certificates(), after.certificates(), Certificate::name);
         if (!before.defaults().equals(after.defaults())) {
-            diff.changes.add(new Change(Change.Kind.DEFAULTS, "authorize", Change.What.CHANGED));
+            diff.changes.add(
+                    new ResourceChange(ResourceChange.Kind.DEFAULTS, "authorize", ResourceChange.ChangeType.CHANGED));
         }
         return List.copyOf(diff.changes);
     }
 
-    private <T> void compare(Change.Kind kind, List<T> before, List<T> after, Function<T, String> nameOf) {
+    private <T> void compare(ResourceChange.Kind kind, List<T> before, List<T> after, Function<T, String> nameOf) {
         Map<String, T> old = new LinkedHashMap<>();
         before.forEach(resource -> old.put(nameOf.apply(resource), resource));
         for (T resource : after) {
             String name = nameOf.apply(resource);
             T was = old.remove(name);
             if (was == null) {
-                changes.add(new Change(kind, name, Change.What.ADDED));
+                changes.add(new ResourceChange(kind, name, ResourceChange.ChangeType.ADDED));
             } else if (!was.equals(resource)) {
-                changes.add(new Change(kind, name, Change.What.CHANGED));
+                changes.add(new ResourceChange(kind, name, ResourceChange.ChangeType.CHANGED));
             }
         }
-        old.keySet().forEach(name -> changes.add(new Change(kind, name, Change.What.REMOVED)));
+        old.keySet().forEach(name -> changes.add(new ResourceChange(kind, name, ResourceChange.ChangeType.REMOVED)));
     }
 
     /** A change to one named resource. */
-    public record Change(Kind kind, String name, What what) {
+    public record ResourceChange(Kind kind, String name, ChangeType what) {
         /** The sections of the configuration, in order. */
         public enum Kind {
             LISTENER,
@@ -67,7 +68,7 @@ public final class DocumentDiff {
             DEFAULTS
         }
 
-        public enum What {
+        public enum ChangeType {
             ADDED,
             CHANGED,
             REMOVED

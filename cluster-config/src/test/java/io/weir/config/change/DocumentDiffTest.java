@@ -2,7 +2,7 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.change.DocumentDiff.Change;
+import io.weir.config.change.DocumentDiff.ResourceChange;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.DocumentReader;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class DocumentDiffTest {
                 """;
 
         assertThat(DocumentDiff.between(read(BASE), read(next)))
-                .extracting(Change::toString)
+                .extracting(ResourceChange::toString)
                 .containsExactly("policy p: added", "route three: added", "route two: changed", "route one: removed");
     }
 
@@ -43,7 +43,7 @@ class DocumentDiffTest {
     @Test
     void anotherDefaultIsAChange() {
         assertThat(DocumentDiff.between(read(BASE), read(BASE + "defaults: { authorize: deny }\n")))
-                .extracting(Change::toString)
+                .extracting(ResourceChange::toString)
                 .containsExactly("defaults authorize: changed");
     }
 

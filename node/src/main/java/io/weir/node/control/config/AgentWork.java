@@ -1,7 +1,7 @@
 package io.weir.node.control.config;
 
 import io.weir.config.change.DocumentDiff;
-import io.weir.config.change.DocumentDiff.Change;
+import io.weir.config.change.DocumentDiff.ResourceChange;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
@@ -256,9 +256,11 @@ final class AgentWork {
             if (before.revision() == 0) {
                 return applied;
             }
-            List<Change> changes = DocumentDiff.between(before.document(), document);
-            String shown =
-                    changes.stream().limit(MAX_CHANGES).map(Change::toString).collect(Collectors.joining("; "));
+            List<ResourceChange> changes = DocumentDiff.between(before.document(), document);
+            String shown = changes.stream()
+                    .limit(MAX_CHANGES)
+                    .map(ResourceChange::toString)
+                    .collect(Collectors.joining("; "));
             int more = changes.size() - MAX_CHANGES;
             return applied + ": " + (shown.isEmpty() ? "no change" : shown)
                     + (more > 0 ? "; and " + more + " more" : "");

@@ -1,7 +1,7 @@
 package io.weir.node.control.config;
 
 import io.weir.config.change.DocumentDiff;
-import io.weir.config.change.DocumentDiff.Change;
+import io.weir.config.change.DocumentDiff.ResourceChange;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentText;
@@ -267,7 +267,7 @@ public final class ConfigControl implements ConfigDesk {
         return decided.revision() == decided.base()
                 ? List.of()
                 : DocumentDiff.between(before, after).stream()
-                        .map(Change::toString)
+                        .map(ResourceChange::toString)
                         .toList();
     }
 
