@@ -1,7 +1,7 @@
 package io.weir.node.control.config;
 
-import io.weir.config.change.DocumentDiff;
-import io.weir.config.change.DocumentDiff.ResourceChange;
+import io.weir.config.change.ConfigDiff;
+import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
@@ -256,7 +256,7 @@ final class AgentWork {
             if (before.revision() == 0) {
                 return applied;
             }
-            List<ResourceChange> changes = DocumentDiff.between(before.document(), document);
+            List<ResourceChange> changes = ConfigDiff.between(before.document(), document);
             String shown = changes.stream()
                     .limit(MAX_CHANGES)
                     .map(ResourceChange::toString)

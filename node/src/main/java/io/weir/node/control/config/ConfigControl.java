@@ -1,7 +1,7 @@
 package io.weir.node.control.config;
 
-import io.weir.config.change.DocumentDiff;
-import io.weir.config.change.DocumentDiff.ResourceChange;
+import io.weir.config.change.ConfigDiff;
+import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentText;
@@ -266,7 +266,7 @@ public final class ConfigControl implements ConfigDesk {
     private static List<String> changes(Decided decided, GatewayDocument before, GatewayDocument after) {
         return decided.revision() == decided.base()
                 ? List.of()
-                : DocumentDiff.between(before, after).stream()
+                : ConfigDiff.between(before, after).stream()
                         .map(ResourceChange::toString)
                         .toList();
     }

@@ -2,12 +2,12 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.change.DocumentDiff.ResourceChange;
+import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.GatewayDocument;
 import io.weir.config.parse.DocumentReader;
 import org.junit.jupiter.api.Test;
 
-class DocumentDiffTest {
+class ConfigDiffTest {
     private static final String BASE =
             """
             weir: 1
@@ -29,20 +29,20 @@ class DocumentDiffTest {
                   - { name: two, match: { path: /two }, policies: [p], to: a }
                 """;
 
-        assertThat(DocumentDiff.between(read(BASE), read(next)))
+        assertThat(ConfigDiff.between(read(BASE), read(next)))
                 .extracting(ResourceChange::toString)
                 .containsExactly("policy p: added", "route three: added", "route two: changed", "route one: removed");
     }
 
     @Test
     void equalDocumentsDoNotDiffer() {
-        assertThat(DocumentDiff.between(read(BASE), read(BASE))).isEmpty();
-        assertThat(DocumentDiff.between(GatewayDocument.EMPTY, read(BASE))).hasSize(3);
+        assertThat(ConfigDiff.between(read(BASE), read(BASE))).isEmpty();
+        assertThat(ConfigDiff.between(GatewayDocument.EMPTY, read(BASE))).hasSize(3);
     }
 
     @Test
     void anotherDefaultIsAChange() {
-        assertThat(DocumentDiff.between(read(BASE), read(BASE + "defaults: { authorize: deny }\n")))
+        assertThat(ConfigDiff.between(read(BASE), read(BASE + "defaults: { authorize: deny }\n")))
                 .extracting(ResourceChange::toString)
                 .containsExactly("defaults authorize: changed");
     }

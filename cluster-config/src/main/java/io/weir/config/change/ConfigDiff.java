@@ -16,14 +16,14 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Compares two configurations resource by resource, in linear time. */
-public final class DocumentDiff {
+public final class ConfigDiff {
     private final List<ResourceChange> changes = new ArrayList<>();
 
-    private DocumentDiff() {}
+    private ConfigDiff() {}
 
     /** In configuration order, with removals last within each kind. Reordering is not a change. */
     public static List<ResourceChange> between(GatewayDocument before, GatewayDocument after) {
-        DocumentDiff diff = new DocumentDiff();
+        ConfigDiff diff = new ConfigDiff();
         diff.compare(ResourceChange.Kind.LISTENER, before.listeners(), after.listeners(), Listener::name);
         diff.compare(ResourceChange.Kind.UPSTREAM, before.upstreams(), after.upstreams(), Upstream::name);
         diff.compare(ResourceChange.Kind.POLICY, before.policies(), after.policies(), Policy::name);
