@@ -50,7 +50,7 @@ public final class Expression {
             .maxExpressionCodePointSize(MAX_LENGTH)
             .maxParseRecursionDepth(MAX_DEPTH)
             .maxParseErrorRecoveryLimit(4)
-            .maxRegexProgramSize(Bounds.MAX_REGEX)
+            .maxRegexProgramSize(ExpressionLimits.MAX_REGEX)
             .comprehensionMaxIterations(MAX_ITERATIONS)
             .enableStringConcatenation(false)
             .enableListConcatenation(false)
@@ -102,8 +102,8 @@ public final class Expression {
                     checked.getErrors().stream().map(Expression::describe).toList(), Set.of());
         }
         CelAbstractSyntaxTree tree = tree(checked);
-        List<String> excesses = Bounds.excesses(tree);
-        return new Checked(excesses, excesses.isEmpty() ? Bounds.variables(tree) : Set.of());
+        List<String> excesses = ExpressionLimits.violations(tree);
+        return new Checked(excesses, excesses.isEmpty() ? ExpressionLimits.variables(tree) : Set.of());
     }
 
     private static String describe(CelIssue issue) {
@@ -139,7 +139,7 @@ public final class Expression {
     }
 
     /** Evaluates the condition; empty if an input is unknown or evaluation fails. */
-    public Optional<Boolean> holds(Values values) {
+    public Optional<Boolean> evaluate(Values values) {
         try {
             Object result = program.eval(name -> found(values.value(name)));
             return result instanceof Boolean holds ? holds ? HOLDS : DOES_NOT_HOLD : Optional.empty();
@@ -149,7 +149,7 @@ public final class Expression {
     }
 
     /** Finds expensive constructs and referenced variables in type-checked expressions. */
-    private static final class Bounds {
+    private static final class ExpressionLimits {
         /** Limit on the total program size of all regular expressions in one expression. */
         static final int MAX_REGEX = 300;
 
@@ -158,15 +158,15 @@ public final class Expression {
 
         private static final Set<String> JOINING = Set.of("add_string", "add_list", "add_bytes");
 
-        private Bounds() {}
+        private ExpressionLimits() {}
 
         /** One message per violated limit; empty if the expression may run. */
-        static List<String> excesses(CelAbstractSyntaxTree tree) {
+        static List<String> violations(CelAbstractSyntaxTree tree) {
             List<String> excesses = new ArrayList<>();
             int regexes = 0;
             for (CelNavigableExpr node :
                     CelNavigableAst.fromAst(tree).getRoot().allNodes().toList()) {
-                if (node.getKind() == Kind.IDENT && hasCapitals(fieldAsked(node))) {
+                if (node.getKind() == Kind.IDENT && hasCapitals(referencedHeader(node))) {
                     excesses.add("uses a header name that is not in lower case and never matches");
                 } else if (node.getKind() == Kind.COMPREHENSION && isInLoop(node)) {
                     excesses.add("has a loop within a loop");
@@ -184,7 +184,7 @@ public final class Expression {
         }
 
         /** The name in {@code request.headers["name"]}, {@code request.headers.name} or {@code "name" in request.headers}. */
-        private static String fieldAsked(CelNavigableExpr variable) {
+        private static String referencedHeader(CelNavigableExpr variable) {
             Optional<CelNavigableExpr> above = variable.parent();
             if (above.isEmpty() || !variable.expr().ident().name().equals(Variables.HEADERS)) {
                 return "";

@@ -42,7 +42,7 @@ final class ExpressionTest {
     }
 
     private static Optional<Boolean> holds(String text) {
-        return Expression.of(text).holds(KNOWN::get);
+        return Expression.of(text).evaluate(KNOWN::get);
     }
 
     @ParameterizedTest(name = "{0}: {1}, {2}")
@@ -161,9 +161,9 @@ final class ExpressionTest {
     @Test
     void whatIsVeryLongIsNotKnown() {
         Expression expression = Expression.of("request.path != 'x'");
-        assertThat(expression.holds(name -> "y".repeat(Expression.MAX_VALUE_LENGTH)))
+        assertThat(expression.evaluate(name -> "y".repeat(Expression.MAX_VALUE_LENGTH)))
                 .contains(true);
-        assertThat(expression.holds(name -> "y".repeat(Expression.MAX_VALUE_LENGTH + 1)))
+        assertThat(expression.evaluate(name -> "y".repeat(Expression.MAX_VALUE_LENGTH + 1)))
                 .isEmpty();
     }
 
@@ -172,8 +172,8 @@ final class ExpressionTest {
         Expression all = Expression.of("consumer.groups.all(g, g != 'x')");
         List<String> few = Collections.nCopies(Expression.MAX_ITERATIONS - 1, "a");
         List<String> many = Collections.nCopies(Expression.MAX_ITERATIONS + 1, "a");
-        assertThat(all.holds(name -> few)).contains(true);
-        assertThat(all.holds(name -> many)).isEmpty();
+        assertThat(all.evaluate(name -> few)).contains(true);
+        assertThat(all.evaluate(name -> many)).isEmpty();
     }
 
     /** Whatever the parts: it is refused, or it can be evaluated, and nothing escapes. */

@@ -255,7 +255,7 @@ interface Access {
 
         @Override
         public Truth ask(Subject subject) {
-            Optional<Boolean> holds = expression.holds(subject);
+            Optional<Boolean> holds = expression.evaluate(subject);
             return holds.isPresent() ? Truth.of(holds.get()) : Truth.UNKNOWN;
         }
     }

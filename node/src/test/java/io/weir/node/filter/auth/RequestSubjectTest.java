@@ -67,7 +67,7 @@ final class RequestSubjectTest {
             })
     void expressionsSeeTheRequestAndWhoseItIs(String text) {
         assertThat(Expression.check(text).mistakes()).isEmpty();
-        assertThat(Expression.of(text).holds(known())).contains(true);
+        assertThat(Expression.of(text).evaluate(known())).contains(true);
     }
 
     @ParameterizedTest(name = "{0}: {1}, {2}")
@@ -88,18 +88,18 @@ final class RequestSubjectTest {
     void credentialsAndWhatClientsSayOfThemselvesAreNotSeen() {
         for (String name :
                 List.of("authorization", "cookie", "proxy-authorization", "x_consumer-name", "x-consumer-name")) {
-            assertThat(Expression.of("'" + name + "' in request.headers").holds(known()))
+            assertThat(Expression.of("'" + name + "' in request.headers").evaluate(known()))
                     .as(name)
                     .contains(false);
         }
         assertThat(Expression.of("request.headers.exists(name, request.headers[name].contains('secret'))")
-                        .holds(known()))
+                        .evaluate(known()))
                 .contains(false);
         assertThat(Expression.of("request.headers.exists(name, name.contains('consumer'))")
-                        .holds(known()))
+                        .evaluate(known()))
                 .contains(false);
         assertThat(Expression.of("request.headers.exists(name, name == 'x-two')")
-                        .holds(known()))
+                        .evaluate(known()))
                 .contains(true);
     }
 
@@ -111,9 +111,9 @@ final class RequestSubjectTest {
                 "request.headers['x-long'] != 'b'",
                 "!('x-long' in request.headers)",
                 "!request.headers.exists(name, request.headers[name] == 'b')")) {
-            assertThat(Expression.of(text).holds(subject)).as(text).isEmpty();
+            assertThat(Expression.of(text).evaluate(subject)).as(text).isEmpty();
         }
-        assertThat(Expression.of("request.headers['x-tenant'] == 'eu'").holds(subject))
+        assertThat(Expression.of("request.headers['x-tenant'] == 'eu'").evaluate(subject))
                 .contains(true);
     }
 
@@ -121,7 +121,7 @@ final class RequestSubjectTest {
     @CsvSource({"consumer.name", "consumer.plan", "consumer.credential", "certificate.subject", "certificate.issuer"})
     void ofNobodyNothingIsKnown(String variable) {
         assertThat(nobody().value(variable)).isNull();
-        assertThat(Expression.of(variable + " != 'x'").holds(nobody())).isEmpty();
+        assertThat(Expression.of(variable + " != 'x'").evaluate(nobody())).isEmpty();
         assertThat(nobody().value(Variables.PATH)).isEqualTo("/c");
     }
 }
