@@ -1,7 +1,7 @@
 package io.weir.config.formation;
 
 import com.typesafe.config.Config;
-import io.weir.config.formation.Formation.AdminSettings;
+import io.weir.config.formation.NodeSettingsReader.AdminSettings;
 import io.weir.config.model.EnumWords;
 import io.weir.config.model.HostPort;
 import java.net.URI;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's startup settings, fixed while it runs. Read by {@link Formation}.
+ * A node's startup settings, fixed while it runs. Read by {@link NodeSettingsReader}.
  *
  * @param name unique in the cluster
  * @param dataDir holds persistent state; may not exist yet

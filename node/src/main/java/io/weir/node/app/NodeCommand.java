@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
-import io.weir.config.formation.Formation;
-import io.weir.config.formation.Formation.SettingsException;
-import io.weir.config.formation.Formation.Sources;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.SettingsException;
+import io.weir.config.formation.NodeSettingsReader.Sources;
 import io.weir.config.parse.Check;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentReader;
@@ -56,7 +56,7 @@ final class NodeCommand implements Callable<Integer> {
     public Integer call() {
         Logging.use(log);
         try {
-            NodeSettings settings = Formation.read(Sources.ofProcess(Optional.ofNullable(config), sets));
+            NodeSettings settings = NodeSettingsReader.read(Sources.ofProcess(Optional.ofNullable(config), sets));
             Optional<Configuration> document = settings.document().map(NodeCommand::document);
             Rejoining node = new Rejoining(
                     new WeirNode(formCluster ? settings.alone() : settings, document),

@@ -2,8 +2,8 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.formation.Formation;
-import io.weir.config.formation.Formation.Sources;
+import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.Sources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ class ReferenceTest {
         assertThat(examples).isNotEmpty();
         for (String settings : examples) {
             Path file = Files.writeString(folder.resolve("node.conf"), settings);
-            assertThat(Formation.read(new Sources(Optional.of(file), List.of(), Map.of(), "box"))
+            assertThat(NodeSettingsReader.read(new Sources(Optional.of(file), List.of(), Map.of(), "box"))
                             .name())
                     .isEqualTo("gateway-1");
         }

@@ -3,10 +3,10 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.config.formation.Formation;
-import io.weir.config.formation.Formation.SettingsException;
-import io.weir.config.formation.Formation.Sources;
 import io.weir.config.formation.NodeSettings;
+import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.SettingsException;
+import io.weir.config.formation.NodeSettingsReader.Sources;
 import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -44,7 +44,7 @@ final class NamedPathsTest {
             }
         }
         sets.add(setting + "=" + value);
-        return Formation.read(new Sources(config, sets, Map.of(), "here"));
+        return NodeSettingsReader.read(new Sources(config, sets, Map.of(), "here"));
     }
 
     @ParameterizedTest

@@ -2,8 +2,8 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.formation.Formation;
-import io.weir.config.formation.Formation.Sources;
+import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.Sources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +17,8 @@ class WeirNodeTest {
     @Timeout(120)
     void aNodeThatIsAskedToEndBeforeItHasBegunEnds(@TempDir Path folder) throws Exception {
         List<String> sets = List.of("weir.node.data-dir=" + folder, "weir.admin.port=0");
-        WeirNode node =
-                new WeirNode(Formation.read(new Sources(Optional.empty(), sets, Map.of(), "early")), Optional.empty());
+        WeirNode node = new WeirNode(
+                NodeSettingsReader.read(new Sources(Optional.empty(), sets, Map.of(), "early")), Optional.empty());
         node.leave();
         assertThat(node.run()).isZero();
     }

@@ -1,8 +1,8 @@
 package io.weir.node.control;
 
 import io.weir.config.formation.ControlPlane;
-import io.weir.config.formation.Formation;
-import io.weir.config.formation.Formation.Sources;
+import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.Sources;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +25,8 @@ final class LoneMember {
     static ActorSystem<Void> start(String dataDir) throws Exception {
         Sources sources = new Sources(Optional.empty(), List.of("weir.node.data-dir=" + dataDir), Map.of(), "lone");
         return ActorSystem.create(
-                Behaviors.empty(), ControlPlane.SYSTEM_NAME, ControlPlane.pekkoConfig(Formation.read(sources)));
+                Behaviors.empty(),
+                ControlPlane.SYSTEM_NAME,
+                ControlPlane.pekkoConfig(NodeSettingsReader.read(sources)));
     }
 }

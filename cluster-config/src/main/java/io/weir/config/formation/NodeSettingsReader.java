@@ -21,16 +21,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads a node's settings. See {@code defaults.conf} in this package for all keys. */
-public final class Formation {
+public final class NodeSettingsReader {
     private static final String HOST = "a host or an IP address that the other nodes can reach";
 
     private final List<String> problems = new ArrayList<>();
 
-    private Formation() {}
+    private NodeSettingsReader() {}
 
     /** @throws SettingsException naming every problem at once */
     public static NodeSettings read(Sources sources) throws SettingsException {
-        return new Formation().settings(sources);
+        return new NodeSettingsReader().settings(sources);
     }
 
     private NodeSettings settings(Sources sources) throws SettingsException {
@@ -43,7 +43,7 @@ public final class Formation {
         int offset = reader.integer("weir.node.port-offset", 0, 60_000);
         String name = reader.value("weir.node.name", Quantities::name, "a name of letters, digits, '.', '_' or '-'")
                 .orElseGet(() -> defaultName(sources.hostName(), offset));
-        Path dataDir = reader.value("weir.node.data-dir", Formation::path, "a directory")
+        Path dataDir = reader.value("weir.node.data-dir", NodeSettingsReader::path, "a directory")
                 .orElseGet(() -> Path.of("weir-data", name));
         NodeSettings settings = new NodeSettings(
                 profile,
@@ -51,7 +51,7 @@ public final class Formation {
                 name,
                 dataDir,
                 offset,
-                reader.value("weir.node.document", Formation::path, "a file"),
+                reader.value("weir.node.document", NodeSettingsReader::path, "a file"),
                 AdminSettings.read(reader, dataDir, problems),
                 cluster(reader, profile),
                 accessLog(reader),
@@ -74,9 +74,9 @@ public final class Formation {
     }
 
     private NodeSettings.Cluster cluster(SettingReader reader, Profile profile) {
-        String host = reader.required("weir.cluster.address", Formation::reachable, HOST, "");
+        String host = reader.required("weir.cluster.address", NodeSettingsReader::reachable, HOST, "");
         int port = reader.integer("weir.cluster.port", profile == Profile.LOCAL ? 0 : 1, 65_535);
-        List<HostPort> seeds = reader.list("weir.cluster.seeds", Formation::seed, "host:port of a member");
+        List<HostPort> seeds = reader.list("weir.cluster.seeds", NodeSettingsReader::seed, "host:port of a member");
         Optional<String> service =
                 reader.value("weir.cluster.discovery.service", Quantities::host, "a DNS name such as weir.default.svc");
         Duration formAfter = reader.duration("weir.cluster.discovery.form-after");
@@ -93,7 +93,7 @@ public final class Formation {
                 service,
                 formAfter,
                 ClusterTlsSettings.read(reader, profile, problems),
-                reader.value("weir.cluster.secret-file", Formation::path, "a file"),
+                reader.value("weir.cluster.secret-file", NodeSettingsReader::path, "a file"),
                 reader.integer("weir.cluster.peer-port", 0, 65_535));
     }
 
@@ -107,7 +107,10 @@ public final class Formation {
 
     private static NodeSettings.AccessLog accessLog(SettingReader reader) {
         NodeSettings.Target to = reader.required(
-                "weir.access-log.output", Formation::target, "off, stdout or a file", new NodeSettings.Target.Off());
+                "weir.access-log.output",
+                NodeSettingsReader::target,
+                "off, stdout or a file",
+                new NodeSettings.Target.Off());
         return new NodeSettings.AccessLog(
                 to, reader.bytes("weir.access-log.rotate"), reader.integer("weir.access-log.keep", 0, 1000));
     }
@@ -154,7 +157,7 @@ public final class Formation {
         }
 
         private static Optional<Path> file(SettingReader reader, String name) {
-            return reader.value(KEY + "." + name, Formation::path, "a PEM file");
+            return reader.value(KEY + "." + name, NodeSettingsReader::path, "a PEM file");
         }
     }
 
@@ -215,7 +218,7 @@ public final class Formation {
         static NodeSettings.Admin read(SettingReader reader, Path dataDir, List<String> problems) {
             String host = reader.required("weir.admin.address", Quantities::host, "a host or an IP address", "");
             HostPort address = new HostPort(host, reader.integer("weir.admin.port", 0, 65_535));
-            Path token = reader.value("weir.admin.token-file", Formation::path, "a file")
+            Path token = reader.value("weir.admin.token-file", NodeSettingsReader::path, "a file")
                     .orElseGet(() -> dataDir.resolve("admin-token"));
             List<String> hosts = reader.list("weir.admin.hosts", Quantities::host, "a host name that clients use");
             boolean allowPlaintext = reader.flag("weir.admin.allow-plaintext");
@@ -229,9 +232,9 @@ public final class Formation {
         }
 
         private static Optional<NodeSettings.AdminTls> tls(SettingReader reader, List<String> problems) {
-            Optional<Path> certificate = reader.value(TLS + ".certificate", Formation::path, "a PEM file");
-            Optional<Path> key = reader.value(TLS + ".key", Formation::path, "a PEM file");
-            Optional<Path> trust = reader.value(TLS + ".trust", Formation::path, "a PEM file");
+            Optional<Path> certificate = reader.value(TLS + ".certificate", NodeSettingsReader::path, "a PEM file");
+            Optional<Path> key = reader.value(TLS + ".key", NodeSettingsReader::path, "a PEM file");
+            Optional<Path> trust = reader.value(TLS + ".trust", NodeSettingsReader::path, "a PEM file");
             boolean required = reader.flag(TLS + ".required");
             NodeSettings.AdminClients clients = roles(reader, TLS + ".", CLIENTS);
             if (certificate.isPresent() != key.isPresent()) {
@@ -291,7 +294,7 @@ public final class Formation {
                         reader.value(KEY + "issuer", AdminSettings::text, "the issuer exactly as in its tokens");
                 List<String> audience = AdminSettings.texts(reader, KEY + "audience", "the audience of the tokens");
                 Optional<URI> jwks = reader.value(KEY + "jwks", WebAddresses::secure, WebAddresses.SECURE);
-                Optional<Path> trust = reader.value(KEY + "trust", Formation::path, "a PEM file");
+                Optional<Path> trust = reader.value(KEY + "trust", NodeSettingsReader::path, "a PEM file");
                 Optional<String> name = reader.value(KEY + "name-claim", AdminSettings::text, CLAIM);
                 Optional<String> role = reader.value(KEY + "role-claim", AdminSettings::text, CLAIM);
                 NodeSettings.AdminClients roles = AdminSettings.roles(reader, KEY, ROLE);

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.weir.config.formation.Formation.SettingsException;
-import io.weir.config.formation.Formation.Sources;
 import io.weir.config.formation.Layers.SettingKeys;
 import io.weir.config.formation.NodeSettings.Isolated;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.formation.NodeSettingsReader.SettingsException;
+import io.weir.config.formation.NodeSettingsReader.Sources;
 import io.weir.config.model.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FormationTest {
+class NodeSettingsReaderTest {
     @TempDir
     Path folder;
 
@@ -100,7 +100,7 @@ class FormationTest {
                         "/run/secrets/weir"),
                 "box");
 
-        NodeSettings settings = Formation.read(sources);
+        NodeSettings settings = NodeSettingsReader.read(sources);
 
         assertThat(settings.admin().address().port()).isEqualTo(3);
         assertThat(settings.name()).isEqualTo("from-environment");
@@ -248,7 +248,7 @@ class FormationTest {
                 folder.resolve("node.conf"), "weir.node.nmae = a\nweir.admin.port = many\nwier.x = 1\n");
         SettingsException e = catchThrowableOfType(
                 SettingsException.class,
-                () -> Formation.read(new Sources(Optional.of(file), List.of(), Map.of(), "box")));
+                () -> NodeSettingsReader.read(new Sources(Optional.of(file), List.of(), Map.of(), "box")));
 
         assertThat(e.problems()).hasSize(3);
         assertThat(e.problems().get(0)).contains("node.conf: 1").contains("did you mean weir.node.name?");
@@ -259,7 +259,8 @@ class FormationTest {
     void aFileThatIsMissingOrBrokenIsSaid() throws Exception {
         Path broken = Files.writeString(folder.resolve("broken.conf"), "weir {\n");
         for (Path file : List.of(folder.resolve("none.conf"), broken)) {
-            assertThatThrownBy(() -> Formation.read(new Sources(Optional.of(file), List.of(), Map.of(), "box")))
+            assertThatThrownBy(
+                            () -> NodeSettingsReader.read(new Sources(Optional.of(file), List.of(), Map.of(), "box")))
                     .isInstanceOf(SettingsException.class)
                     .hasMessageContaining(file.getFileName().toString());
         }
@@ -283,7 +284,7 @@ class FormationTest {
     }
 
     private static NodeSettings read(List<String> sets, Map<String, String> environment) throws SettingsException {
-        return Formation.read(new Sources(Optional.empty(), sets, environment, "box-1.local"));
+        return NodeSettingsReader.read(new Sources(Optional.empty(), sets, environment, "box-1.local"));
     }
 
     private static List<String> problems(List<String> sets, Map<String, String> environment) {
