@@ -9,7 +9,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.weir.config.formation.NodeSettings.Profile;
-import io.weir.config.formation.NodeSettingsReader.Sources;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.model.EnumWords;
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.Suggestion;
@@ -37,7 +37,7 @@ final class Layers {
     }
 
     /** The operator's settings: {@code --set} overrides the environment, which overrides the file. */
-    Config said(Sources sources) {
+    Config overrides(SettingSources sources) {
         Config said = sets(sources.sets())
                 .withFallback(environment(sources.environment()))
                 .withFallback(sources.file().map(this::file).orElse(ConfigFactory.empty()));

@@ -38,7 +38,7 @@ public record NodeSettings(
         Config pekko,
         Optional<HostPort> healthAddress,
         Duration shutdownDelay,
-        Isolated isolated) {
+        IsolationMode isolated) {
 
     /** Without a separate health endpoint or shutdown delay. */
     public NodeSettings(
@@ -67,11 +67,11 @@ public record NodeSettings(
                 pekko,
                 Optional.empty(),
                 Duration.ZERO,
-                Isolated.SERVE);
+                IsolationMode.SERVE);
     }
 
     /** A copy for a standalone node, without peer discovery. */
-    public NodeSettings alone() {
+    public NodeSettings standalone() {
         Cluster own = new Cluster(
                 cluster.address,
                 List.of(cluster.address),
@@ -222,7 +222,7 @@ public record NodeSettings(
     }
 
     /** The behaviour of a node that cannot reach a majority. */
-    public enum Isolated {
+    public enum IsolationMode {
         /** Keeps serving with its last known state. */
         SERVE,
         /** Keeps serving, but rejects requests that rely on a credential, which may have been revoked. */
@@ -232,7 +232,7 @@ public record NodeSettings(
 
         static final String WORDS = "serve, refuse-credentials, stop";
 
-        static Optional<Isolated> of(String text) {
+        static Optional<IsolationMode> of(String text) {
             return Arrays.stream(values())
                     .filter(each -> EnumWords.of(each).equals(text))
                     .findFirst();

@@ -2,7 +2,7 @@ package io.weir.config.formation;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.EnumWords;
@@ -29,12 +29,12 @@ public final class NodeSettingsReader {
     private NodeSettingsReader() {}
 
     /** @throws SettingsException naming every problem at once */
-    public static NodeSettings read(Sources sources) throws SettingsException {
+    public static NodeSettings read(SettingSources sources) throws SettingsException {
         return new NodeSettingsReader().settings(sources);
     }
 
-    private NodeSettings settings(Sources sources) throws SettingsException {
-        Config said = new Layers(problems).said(sources);
+    private NodeSettings settings(SettingSources sources) throws SettingsException {
+        Config said = new Layers(problems).overrides(sources);
         Config defaults = Layers.resource("defaults.conf");
         Profile profile =
                 new SettingReader(said.withFallback(defaults), problems).constant("weir.profile", Profile.values());
@@ -59,7 +59,7 @@ public final class NodeSettingsReader {
                 said.hasPath("pekko") ? said.withOnlyPath("pekko") : ConfigFactory.empty(),
                 reader.value("weir.health.address", Quantities::hostPort, "host:port, e.g. 0.0.0.0:8181"),
                 reader.duration("weir.shutdown.delay"),
-                reader.required("weir.isolated", Isolated::of, Isolated.WORDS, Isolated.SERVE));
+                reader.required("weir.isolated", IsolationMode::of, IsolationMode.WORDS, IsolationMode.SERVE));
         if (!problems.isEmpty()) {
             throw new SettingsException(problems);
         }
@@ -186,15 +186,16 @@ public final class NodeSettingsReader {
      * @param environment e.g. {@code WEIR_NODE_NAME} for {@code weir.node.name}
      * @param hostName the default node name
      */
-    public record Sources(Optional<Path> file, List<String> sets, Map<String, String> environment, String hostName) {
-        public Sources {
+    public record SettingSources(
+            Optional<Path> file, List<String> sets, Map<String, String> environment, String hostName) {
+        public SettingSources {
             sets = List.copyOf(sets);
             environment = Map.copyOf(environment);
         }
 
         /** Uses this process's environment and host name. */
-        public static Sources ofProcess(Optional<Path> file, List<String> sets) {
-            return new Sources(file, sets, System.getenv(), localName());
+        public static SettingSources ofProcess(Optional<Path> file, List<String> sets) {
+            return new SettingSources(file, sets, System.getenv(), localName());
         }
 
         private static String localName() {

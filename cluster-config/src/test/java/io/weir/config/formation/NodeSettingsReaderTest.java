@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.weir.config.formation.Layers.SettingKeys;
-import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.formation.NodeSettingsReader.Sources;
 import io.weir.config.model.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,10 +62,10 @@ class NodeSettingsReaderTest {
 
     @Test
     void aNodeWithoutAMajorityServesUnlessItIsToldOtherwise() throws Exception {
-        assertThat(read(List.of(), Map.of()).isolated()).isEqualTo(Isolated.SERVE);
+        assertThat(read(List.of(), Map.of()).isolated()).isEqualTo(IsolationMode.SERVE);
         assertThat(read(List.of("weir.isolated=refuse-credentials"), Map.of()).isolated())
-                .isEqualTo(Isolated.REFUSE_CREDENTIALS);
-        assertThat(read(List.of(), Map.of("WEIR_ISOLATED", "stop")).isolated()).isEqualTo(Isolated.STOP);
+                .isEqualTo(IsolationMode.REFUSE_CREDENTIALS);
+        assertThat(read(List.of(), Map.of("WEIR_ISOLATED", "stop")).isolated()).isEqualTo(IsolationMode.STOP);
     }
 
     @Test
@@ -86,7 +86,7 @@ class NodeSettingsReaderTest {
                 weir.admin.port = 1
                 pekko.loglevel = INFO
                 """);
-        Sources sources = new Sources(
+        SettingSources sources = new SettingSources(
                 Optional.of(file),
                 List.of("weir.admin.port=3"),
                 Map.of(
@@ -248,7 +248,7 @@ class NodeSettingsReaderTest {
                 folder.resolve("node.conf"), "weir.node.nmae = a\nweir.admin.port = many\nwier.x = 1\n");
         SettingsException e = catchThrowableOfType(
                 SettingsException.class,
-                () -> NodeSettingsReader.read(new Sources(Optional.of(file), List.of(), Map.of(), "box")));
+                () -> NodeSettingsReader.read(new SettingSources(Optional.of(file), List.of(), Map.of(), "box")));
 
         assertThat(e.problems()).hasSize(3);
         assertThat(e.problems().get(0)).contains("node.conf: 1").contains("did you mean weir.node.name?");
@@ -259,8 +259,8 @@ class NodeSettingsReaderTest {
     void aFileThatIsMissingOrBrokenIsSaid() throws Exception {
         Path broken = Files.writeString(folder.resolve("broken.conf"), "weir {\n");
         for (Path file : List.of(folder.resolve("none.conf"), broken)) {
-            assertThatThrownBy(
-                            () -> NodeSettingsReader.read(new Sources(Optional.of(file), List.of(), Map.of(), "box")))
+            assertThatThrownBy(() ->
+                            NodeSettingsReader.read(new SettingSources(Optional.of(file), List.of(), Map.of(), "box")))
                     .isInstanceOf(SettingsException.class)
                     .hasMessageContaining(file.getFileName().toString());
         }
@@ -284,7 +284,7 @@ class NodeSettingsReaderTest {
     }
 
     private static NodeSettings read(List<String> sets, Map<String, String> environment) throws SettingsException {
-        return NodeSettingsReader.read(new Sources(Optional.empty(), sets, environment, "box-1.local"));
+        return NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, environment, "box-1.local"));
     }
 
     private static List<String> problems(List<String> sets, Map<String, String> environment) {

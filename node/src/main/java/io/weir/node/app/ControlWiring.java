@@ -1,7 +1,7 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.EnumWords;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Upstream.Sticky;
@@ -155,7 +155,7 @@ final class ControlWiring {
                 snapshots.freshness(),
                 revocations.board().freshness(),
                 revocations.freshness(),
-                settings.isolated() == Isolated.REFUSE_CREDENTIALS,
+                settings.isolated() == IsolationMode.REFUSE_CREDENTIALS,
                 new MissedChanges(membership, config, revocations, purges, tokens)));
         ClusterHealth health =
                 ClusterHealth.start(system, settings.name(), snapshots, dataPlane, dataPlane, sessions::returning);

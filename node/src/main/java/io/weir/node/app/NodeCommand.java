@@ -1,10 +1,10 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.formation.NodeSettingsReader.Sources;
 import io.weir.config.parse.Check;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentReader;
@@ -56,11 +56,12 @@ final class NodeCommand implements Callable<Integer> {
     public Integer call() {
         Logging.use(log);
         try {
-            NodeSettings settings = NodeSettingsReader.read(Sources.ofProcess(Optional.ofNullable(config), sets));
+            NodeSettings settings =
+                    NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));
             Optional<Configuration> document = settings.document().map(NodeCommand::document);
             Rejoining node = new Rejoining(
-                    new WeirNode(formCluster ? settings.alone() : settings, document),
-                    settings.isolated() != Isolated.STOP);
+                    new WeirNode(formCluster ? settings.standalone() : settings, document),
+                    settings.isolated() != IsolationMode.STOP);
             Signals.onTermination(node::stop);
             return node.run(() -> new WeirNode(settings, document));
         } catch (SettingsException e) {

@@ -1,8 +1,8 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.formation.NodeSettingsReader.Sources;
 import io.weir.config.parse.Configuration;
 import io.weir.node.app.demo.Folders;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class PrepareCommand implements Callable<Integer> {
                 "weir.admin.port=" + adminPort,
                 "weir.access-log.output=" + folder.resolve("access.log"));
         WeirNode node = new WeirNode(
-                NodeSettingsReader.read(new Sources(Optional.empty(), sets, Map.of(), "prepare")),
+                NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "prepare")),
                 Optional.of(document(dataPort)));
         Thread user = new Thread(() -> use(node, folder, adminPort, dataPort), "weir-prepare");
         user.start();

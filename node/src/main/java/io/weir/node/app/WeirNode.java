@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.Configuration;
@@ -457,7 +457,7 @@ final class WeirNode implements Rejoining.Node {
             LOG.info("ended");
             return 0;
         }
-        if (settings.isolated() == Isolated.STOP) {
+        if (settings.isolated() == IsolationMode.STOP) {
             LOG.error(
                     "{} could not reach a majority of the cluster, or was removed from it, and ends (weir.isolated: stop); start"
                             + " it again",

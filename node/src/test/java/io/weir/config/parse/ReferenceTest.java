@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettingsReader;
-import io.weir.config.formation.NodeSettingsReader.Sources;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ class ReferenceTest {
         assertThat(examples).isNotEmpty();
         for (String settings : examples) {
             Path file = Files.writeString(folder.resolve("node.conf"), settings);
-            assertThat(NodeSettingsReader.read(new Sources(Optional.of(file), List.of(), Map.of(), "box"))
+            assertThat(NodeSettingsReader.read(new SettingSources(Optional.of(file), List.of(), Map.of(), "box"))
                             .name())
                     .isEqualTo("gateway-1");
         }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettingsReader;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.formation.NodeSettingsReader.Sources;
 import io.weir.config.parse.NamedFiles;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -44,7 +44,7 @@ final class NamedPathsTest {
             }
         }
         sets.add(setting + "=" + value);
-        return NodeSettingsReader.read(new Sources(config, sets, Map.of(), "here"));
+        return NodeSettingsReader.read(new SettingSources(config, sets, Map.of(), "here"));
     }
 
     @ParameterizedTest

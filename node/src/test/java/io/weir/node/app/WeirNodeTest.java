@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettingsReader;
-import io.weir.config.formation.NodeSettingsReader.Sources;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,8 @@ class WeirNodeTest {
     void aNodeThatIsAskedToEndBeforeItHasBegunEnds(@TempDir Path folder) throws Exception {
         List<String> sets = List.of("weir.node.data-dir=" + folder, "weir.admin.port=0");
         WeirNode node = new WeirNode(
-                NodeSettingsReader.read(new Sources(Optional.empty(), sets, Map.of(), "early")), Optional.empty());
+                NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "early")),
+                Optional.empty());
         node.leave();
         assertThat(node.run()).isZero();
     }

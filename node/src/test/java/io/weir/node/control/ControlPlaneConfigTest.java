@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import io.weir.config.formation.ControlPlane;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettingsReader;
-import io.weir.config.formation.NodeSettingsReader.Sources;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +95,8 @@ class ControlPlaneConfigTest {
                 "weir.admin.allow-plaintext=true",
                 "weir.cluster.seeds=127.0.0.1:7400",
                 "weir.cluster.discovery.service=weir.default.svc");
-        return ControlPlane.pekkoConfig(NodeSettingsReader.read(new Sources(Optional.empty(), sets, Map.of(), "test")));
+        return ControlPlane.pekkoConfig(
+                NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "test")));
     }
 
     private static ActorSystem<Void> start(Config config) {

@@ -2,7 +2,7 @@ package io.weir.node.control;
 
 import io.weir.config.formation.ControlPlane;
 import io.weir.config.formation.NodeSettingsReader;
-import io.weir.config.formation.NodeSettingsReader.Sources;
+import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +23,8 @@ final class LoneMember {
     }
 
     static ActorSystem<Void> start(String dataDir) throws Exception {
-        Sources sources = new Sources(Optional.empty(), List.of("weir.node.data-dir=" + dataDir), Map.of(), "lone");
+        SettingSources sources =
+                new SettingSources(Optional.empty(), List.of("weir.node.data-dir=" + dataDir), Map.of(), "lone");
         return ActorSystem.create(
                 Behaviors.empty(),
                 ControlPlane.SYSTEM_NAME,

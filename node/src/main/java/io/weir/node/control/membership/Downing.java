@@ -2,7 +2,7 @@ package io.weir.node.control.membership;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.NodeSettings.Isolated;
+import io.weir.config.formation.NodeSettings.IsolationMode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,9 +38,9 @@ final class Downing {
     private final boolean ends;
 
     /** @param plain the unmodified Pekko settings */
-    Downing(Config plain, Isolated isolated) {
+    Downing(Config plain, IsolationMode isolated) {
         this.plain = plain;
-        this.ends = isolated == Isolated.STOP;
+        this.ends = isolated == IsolationMode.STOP;
     }
 
     /** The adjusted settings for the actor system. */

@@ -156,7 +156,7 @@ class MembershipTest {
     void theLastSeedFormsAClusterAloneWhenItIsTold() throws Exception {
         List<HostPort> seeds = List.of(new HostPort("127.0.0.1", freePort()), new HostPort("127.0.0.1", freePort()));
         NodeSettings last = settings("last", Profile.STATIC, seeds.get(1).port(), seeds);
-        Membership alone = join(last.alone());
+        Membership alone = join(last.standalone());
         Membership other = join(settings("other", Profile.STATIC, seeds.get(0).port(), seeds));
         awaitEverywhere(List.of(alone, other), "last", "other");
     }
