@@ -33,7 +33,7 @@ public final class ControlPlane {
                 settings.dataDir().resolve("durable").toAbsolutePath().toString());
         Config weir = ConfigFactory.parseMap(own, "weir settings")
                 .withFallback(settings.pekko())
-                .withFallback(Layers.resource("pekko.conf"));
+                .withFallback(SettingLayers.resource("pekko.conf"));
         return ConfigFactory.load(weir);
     }
 }

@@ -34,11 +34,11 @@ public final class NodeSettingsReader {
     }
 
     private NodeSettings settings(SettingSources sources) throws SettingsException {
-        Config said = new Layers(problems).overrides(sources);
-        Config defaults = Layers.resource("defaults.conf");
+        Config said = new SettingLayers(problems).overrides(sources);
+        Config defaults = SettingLayers.resource("defaults.conf");
         Profile profile =
                 new SettingReader(said.withFallback(defaults), problems).constant("weir.profile", Profile.values());
-        SettingReader reader = new SettingReader(Layers.complete(said, profile), problems);
+        SettingReader reader = new SettingReader(SettingLayers.complete(said, profile), problems);
 
         int offset = reader.integer("weir.node.port-offset", 0, 60_000);
         String name = reader.value("weir.node.name", Quantities::name, "a name of letters, digits, '.', '_' or '-'")

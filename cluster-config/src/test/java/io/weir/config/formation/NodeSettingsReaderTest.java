@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.weir.config.formation.Layers.SettingKeys;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
+import io.weir.config.formation.SettingLayers.SettingKeys;
 import io.weir.config.model.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Merges the sources of settings and reports unknown keys. */
-final class Layers {
+final class SettingLayers {
     /** Sections that are not Weir's own, but are passed on. */
     private static final Set<String> FOREIGN = Set.of("pekko");
 
@@ -32,7 +32,7 @@ final class Layers {
 
     private final List<String> problems;
 
-    Layers(List<String> problems) {
+    SettingLayers(List<String> problems) {
         this.problems = problems;
     }
 
@@ -61,7 +61,7 @@ final class Layers {
 
     static Config resource(String name) {
         ConfigParseOptions mustExist = ConfigParseOptions.defaults().setAllowMissing(false);
-        return ConfigFactory.parseResources(Layers.class, name, mustExist);
+        return ConfigFactory.parseResources(SettingLayers.class, name, mustExist);
     }
 
     private Config file(java.nio.file.Path path) {
