@@ -3,7 +3,7 @@ package io.weir.node.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
-import io.weir.config.formation.ControlPlane;
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ControlPlaneConfigTest {
-    private static final Key<Flag> KEY = FlagKey.create(ControlPlane.DURABLE_PREFIX + "test");
+    private static final Key<Flag> KEY = FlagKey.create(ControlPlaneConfig.DURABLE_PREFIX + "test");
 
     @TempDir
     Path data;
@@ -95,12 +95,12 @@ class ControlPlaneConfigTest {
                 "weir.admin.allow-plaintext=true",
                 "weir.cluster.seeds=127.0.0.1:7400",
                 "weir.cluster.discovery.service=weir.default.svc");
-        return ControlPlane.pekkoConfig(
+        return ControlPlaneConfig.pekkoConfig(
                 NodeSettingsReader.read(new SettingSources(Optional.empty(), sets, Map.of(), "test")));
     }
 
     private static ActorSystem<Void> start(Config config) {
-        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), ControlPlane.SYSTEM_NAME, config);
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
         Cluster cluster = Cluster.get(system);
         ActorRef<org.apache.pekko.cluster.typed.ClusterCommand> manager = cluster.manager();
         manager.tell(Join.create(cluster.selfMember().address()));

@@ -1,6 +1,6 @@
 package io.weir.node.control;
 
-import io.weir.config.formation.ControlPlane;
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import java.util.List;
@@ -27,7 +27,7 @@ final class LoneMember {
                 new SettingSources(Optional.empty(), List.of("weir.node.data-dir=" + dataDir), Map.of(), "lone");
         return ActorSystem.create(
                 Behaviors.empty(),
-                ControlPlane.SYSTEM_NAME,
-                ControlPlane.pekkoConfig(NodeSettingsReader.read(sources)));
+                ControlPlaneConfig.SYSTEM_NAME,
+                ControlPlaneConfig.pekkoConfig(NodeSettingsReader.read(sources)));
     }
 }

@@ -2,7 +2,7 @@ package io.weir.node.testkit;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.ControlPlane;
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
@@ -100,7 +100,7 @@ public final class InProcessCluster implements AutoCloseable {
 
     private void join(int index, String settings) {
         ActorSystem<Void> system =
-                ActorSystem.create(Behaviors.empty(), ControlPlane.SYSTEM_NAME, config(index, settings));
+                ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config(index, settings));
         systems.add(system);
         // As on a node: a replicator that starts later does not know at first whom else to ask.
         DistributedData.get(system);
@@ -133,7 +133,7 @@ public final class InProcessCluster implements AutoCloseable {
                         "pekko.loglevel = ERROR\npekko.coordinated-shutdown.run-by-actor-system-terminate = off\n"
                                 + PATIENT
                                 + settings));
-        return ControlPlane.pekkoConfig(node);
+        return ControlPlaneConfig.pekkoConfig(node);
     }
 
     private void awaitMembers(int size) {

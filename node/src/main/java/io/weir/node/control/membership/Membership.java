@@ -2,7 +2,7 @@ package io.weir.node.control.membership;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.config.formation.ControlPlane;
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.model.HostPort;
@@ -82,7 +82,7 @@ public final class Membership {
 
     /** @param durable the age of the data on this node's disk */
     public static Membership start(NodeSettings settings, DurableData durable) {
-        Config plain = ControlPlane.pekkoConfig(settings);
+        Config plain = ControlPlaneConfig.pekkoConfig(settings);
         Config pekko = settings.cluster()
                 .tls()
                 .map(tls -> ClusterTls.config(tls, plain.getDuration("pekko.remote.artery.ssl.weir.look-again")))
@@ -105,7 +105,7 @@ public final class Membership {
 
     private static ActorSystem<Void> create(Config config) {
         try {
-            return ActorSystem.create(Behaviors.empty(), ControlPlane.SYSTEM_NAME, config);
+            return ActorSystem.create(Behaviors.empty(), ControlPlaneConfig.SYSTEM_NAME, config);
         } catch (RemoteTransportException e) {
             throw new IllegalStateException(e.getMessage() + " (see weir.cluster.address and weir.cluster.port)", e);
         }
@@ -148,7 +148,7 @@ public final class Membership {
 
     static Address addressOf(HostPort member) {
         String host = member.host().indexOf(':') >= 0 ? "[" + member.host() + "]" : member.host();
-        return new Address("pekko", ControlPlane.SYSTEM_NAME, host, member.port());
+        return new Address("pekko", ControlPlaneConfig.SYSTEM_NAME, host, member.port());
     }
 
     private int selfPort() {

@@ -1,6 +1,6 @@
 package io.weir.node.control.shared;
 
-import io.weir.config.formation.ControlPlane;
+import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.node.state.Spread;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.EntryMessage.Held;
@@ -299,7 +299,7 @@ public final class SharedEntries {
         EntryShards(String name, int count) {
             wire = "weir-" + name + "-wire";
             for (int shard = 0; shard < count; shard++) {
-                keys.add(LWWMapKey.create(ControlPlane.DURABLE_PREFIX + name + '-' + shard));
+                keys.add(LWWMapKey.create(ControlPlaneConfig.DURABLE_PREFIX + name + '-' + shard));
             }
         }
 

@@ -1,7 +1,7 @@
 package io.weir.node.control.limit
 
 import com.typesafe.config.ConfigFactory
-import io.weir.config.formation.{ControlPlane, NodeSettings, Profile, Transport}
+import io.weir.config.formation.{ControlPlaneConfig, NodeSettings, Profile, Transport}
 import io.weir.config.model.{HostPort, Policy, RequestKey}
 import io.weir.node.state.{LimitAnswer, Limiter}
 import org.apache.pekko.actor.typed.ActorSystem
@@ -162,6 +162,6 @@ class LeaseClusterSpec extends AnyFeatureSpec with GivenWhenThen with Matchers w
       Duration.ofSeconds(1),
       ConfigFactory.parseString(
         "pekko.loglevel = ERROR\npekko.coordinated-shutdown.run-by-actor-system-terminate = off"))
-    ActorSystem.create(Behaviors.empty[Void], ControlPlane.SYSTEM_NAME, ControlPlane.pekkoConfig(settings))
+    ActorSystem.create(Behaviors.empty[Void], ControlPlaneConfig.SYSTEM_NAME, ControlPlaneConfig.pekkoConfig(settings))
   }
 }

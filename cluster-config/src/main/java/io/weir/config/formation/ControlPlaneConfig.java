@@ -6,14 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The configuration that the control plane's actor system runs on. */
-public final class ControlPlane {
+public final class ControlPlaneConfig {
     /** The actor system's name. It is part of every address, so it must be the same on all nodes. */
     public static final String SYSTEM_NAME = "weir";
 
     /** Distributed data with this key prefix is written to each node's disk before it is acknowledged. */
     public static final String DURABLE_PREFIX = "durable-";
 
-    private ControlPlane() {}
+    private ControlPlaneConfig() {}
 
     /**
      * The complete, resolved configuration. The operator's {@code pekko} section overrides Weir's defaults, but not
