@@ -49,7 +49,7 @@ public final class JsonPointer {
     }
 
     /** The target's parent, or null if it does not exist. */
-    public @Nullable JsonNode holder(JsonNode root) {
+    public @Nullable JsonNode parent(JsonNode root) {
         return find(root, tokens.length - 1);
     }
 

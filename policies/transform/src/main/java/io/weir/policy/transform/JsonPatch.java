@@ -111,7 +111,7 @@ final class JsonPatch implements TreeEdit {
         if (path.isRoot()) {
             return value;
         }
-        JsonNode holder = path.holder(root);
+        JsonNode holder = path.parent(root);
         if (holder instanceof ObjectNode object) {
             object.set(path.last(), value);
         } else if (holder instanceof ArrayNode array) {
@@ -131,7 +131,7 @@ final class JsonPatch implements TreeEdit {
         if (path.isRoot()) {
             return value;
         }
-        JsonNode holder = path.holder(root);
+        JsonNode holder = path.parent(root);
         if (holder instanceof ObjectNode object) {
             object.set(path.last(), value);
         } else if (holder instanceof ArrayNode array) {
@@ -141,7 +141,7 @@ final class JsonPatch implements TreeEdit {
     }
 
     private static void remove(JsonNode root, JsonPointer path, int index) throws BodyFault {
-        JsonNode holder = path.isRoot() ? null : path.holder(root);
+        JsonNode holder = path.isRoot() ? null : path.parent(root);
         if (holder instanceof ObjectNode object && object.has(path.last())) {
             object.remove(path.last());
             return;
