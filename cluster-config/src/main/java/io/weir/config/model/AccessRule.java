@@ -86,13 +86,13 @@ public sealed interface AccessRule {
     }
 
     /** Whether any condition requires an authenticated client. */
-    default boolean asksWhoCalls() {
+    default boolean requiresIdentity() {
         return has(condition -> condition instanceof Cel cel
                 ? cel.variables().stream().anyMatch(Variables::isOfConsumer)
                 : !(condition instanceof Anyone || condition instanceof Method || condition instanceof Certificate));
     }
 
-    default boolean asksForCertificate() {
+    default boolean requiresCertificate() {
         return has(condition -> condition instanceof Certificate
                 || condition instanceof Cel cel && cel.variables().stream().anyMatch(Variables::isOfCertificate));
     }

@@ -68,12 +68,12 @@ public sealed interface BrowserPolicy extends Policy {
      * @param remove headers to strip from backend responses
      */
     record SecurityHeaders(
-            String name, Map<SecurityField, String> values, List<String> frames, boolean override, List<String> remove)
+            String name, Map<SecurityHeader, String> values, List<String> frames, boolean override, List<String> remove)
             implements BrowserPolicy {
         public static final List<String> REMOVED = List.of("Server", "X-Powered-By");
 
         public SecurityHeaders {
-            Map<SecurityField, String> inOrder = new EnumMap<>(SecurityField.class);
+            Map<SecurityHeader, String> inOrder = new EnumMap<>(SecurityHeader.class);
             inOrder.putAll(values);
             values = Collections.unmodifiableMap(inOrder);
             frames = List.copyOf(frames);
@@ -82,7 +82,7 @@ public sealed interface BrowserPolicy extends Policy {
     }
 
     /** Single-valued security headers of responses. */
-    enum SecurityField {
+    enum SecurityHeader {
         X_CONTENT_TYPE_OPTIONS("content-type-options", "nosniff"),
         REFERRER_POLICY("referrer-policy", "strict-origin-when-cross-origin"),
         PERMISSIONS_POLICY("permissions-policy", "camera=(), geolocation=(), microphone=()"),
@@ -92,11 +92,11 @@ public sealed interface BrowserPolicy extends Policy {
         CONTENT_SECURITY_POLICY("content-security-policy", "");
 
         private final String word;
-        private final String normal;
+        private final String defaultValue;
 
-        SecurityField(String word, String normal) {
+        SecurityHeader(String word, String normal) {
             this.word = word;
-            this.normal = normal;
+            this.defaultValue = normal;
         }
 
         /** The configuration key. */
@@ -105,8 +105,8 @@ public sealed interface BrowserPolicy extends Policy {
         }
 
         /** The default value; empty omits the header. */
-        public String normal() {
-            return normal;
+        public String defaultValue() {
+            return defaultValue;
         }
 
         /** The header name. */

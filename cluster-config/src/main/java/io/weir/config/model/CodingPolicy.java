@@ -53,7 +53,7 @@ public sealed interface CodingPolicy extends Policy {
             types = List.copyOf(types);
             Map<ContentCoding, Integer> all = new EnumMap<>(ContentCoding.class);
             for (ContentCoding coding : codings) {
-                all.put(coding, levels.getOrDefault(coding, coding.usualLevel()));
+                all.put(coding, levels.getOrDefault(coding, coding.defaultLevel()));
             }
             levels = Collections.unmodifiableMap(all);
         }

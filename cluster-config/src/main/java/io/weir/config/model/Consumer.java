@@ -84,7 +84,7 @@ public record Consumer(
             Optional<Instant> expires,
             List<String> scopes) {
         /** Keys per id: enough for rotation and for several algorithms. */
-        public static final int MAX_OF_AN_ID = 4;
+        public static final int MAX_PER_ID = 4;
 
         public SignatureKey {
             scopes = List.copyOf(scopes);

@@ -26,7 +26,7 @@ public enum ContentCoding {
     }
 
     /** The default level, from 1 to {@link #mostLevel}: a good ratio at low cost. */
-    public int usualLevel() {
+    public int defaultLevel() {
         return level;
     }
 

@@ -30,7 +30,7 @@ public record Listener(
     public static final List<String> PROTOCOLS = List.of("http/1.1", "h2c");
 
     /** The default plaintext protocols. */
-    public static final List<String> USUAL_PROTOCOLS = List.of("http/1.1");
+    public static final List<String> DEFAULT_PROTOCOLS = List.of("http/1.1");
 
     public Listener {
         trusted = List.copyOf(trusted);

@@ -79,7 +79,7 @@ public interface Policy {
             Requirement requirement,
             boolean forwardCredentials,
             Map<String, IdentityTemplate> forward,
-            Optional<Guessing> guessing)
+            Optional<FailedLoginLimit> guessing)
             implements Policy {
         public Authenticate {
             forward = Collections.unmodifiableMap(new LinkedHashMap<>(forward));
@@ -87,7 +87,7 @@ public interface Policy {
 
         /** With the defaults. */
         public static Authenticate of(String name, Requirement requirement) {
-            return new Authenticate(name, requirement, false, Map.of(), Optional.of(Guessing.DEFAULT));
+            return new Authenticate(name, requirement, false, Map.of(), Optional.of(FailedLoginLimit.DEFAULT));
         }
     }
 
@@ -103,8 +103,8 @@ public interface Policy {
      * @param failures per name and address, 1 to 10,000; the limits per name and per address are ten times that
      * @param per the period in which that many failures expire, from one second to one day
      */
-    record Guessing(int failures, Duration per) {
-        public static final Guessing DEFAULT = new Guessing(10, Duration.ofMinutes(1));
+    record FailedLoginLimit(int failures, Duration per) {
+        public static final FailedLoginLimit DEFAULT = new FailedLoginLimit(10, Duration.ofMinutes(1));
     }
 
     /** The credentials that a request must have. */

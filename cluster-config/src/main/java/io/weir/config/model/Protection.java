@@ -34,7 +34,7 @@ public sealed interface Protection extends Policy {
         }
 
         /** Whether no limit is set. */
-        public boolean isNothing() {
+        public boolean isUnrestricted() {
             return bodyBytes == 0 && uriBytes == 0 && contentTypes.isEmpty() && !requireContentType;
         }
     }

@@ -18,7 +18,7 @@ public record RequestKey(Kind kind, String name) {
     }
 
     /** Whether the key requires an authenticated consumer. */
-    public boolean isOfConsumer() {
+    public boolean requiresConsumer() {
         return kind == Kind.CONSUMER || kind == Kind.CLAIM;
     }
 

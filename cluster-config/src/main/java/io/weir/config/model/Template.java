@@ -93,12 +93,12 @@ public record Template(List<Part> parts) {
             }
 
             /** Whether it is available only after the backend has responded. */
-            public boolean isOfAnswer() {
+            public boolean requiresResponse() {
                 return this == RESPONSE_HEADER || this == RESPONSE_STATUS;
             }
 
             /** Whether it describes the consumer. */
-            public boolean isOfConsumer() {
+            public boolean requiresConsumer() {
                 return this == CONSUMER_NAME || this == CONSUMER_GROUPS || this == CONSUMER_PLAN;
             }
         }

@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.Credential;
 import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Policy.Guessing;
+import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.config.parse.Tree.Scalar;
 import java.time.Duration;
@@ -30,7 +30,7 @@ final class AuthenticateReader {
             fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
-        Optional<Guessing> guessing = GuessingReader.read(fields);
+        Optional<FailedLoginLimit> guessing = GuessingReader.read(fields);
         fields.end();
         checkAnonymous(requirement, fields);
         return new Policy.Authenticate(name, requirement, forward, forwarded, guessing);
@@ -126,10 +126,10 @@ final class AuthenticateReader {
 
         private GuessingReader() {}
 
-        static Optional<Guessing> read(Fields fields) {
+        static Optional<FailedLoginLimit> read(Fields fields) {
             Tree tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
             if (tree == null) {
-                return Optional.of(Guessing.DEFAULT);
+                return Optional.of(FailedLoginLimit.DEFAULT);
             }
             if (tree instanceof Scalar scalar && scalar.text().equals(OFF)) {
                 return Optional.empty();
@@ -137,16 +137,16 @@ final class AuthenticateReader {
             return fields.child("failure-limit", EXPECTED).map(GuessingReader::terms);
         }
 
-        private static Guessing terms(Fields fields) {
+        private static FailedLoginLimit terms(Fields fields) {
             int failures = fields.value(
                             "failures",
                             text -> Terms.integer(text, 1, MAX_FAILURES),
                             "a whole number from 1 to " + MAX_FAILURES)
-                    .orElse(Guessing.DEFAULT.failures());
+                    .orElse(FailedLoginLimit.DEFAULT.failures());
             Duration per = fields.value("per", GuessingReader::per, "a duration from 1s to 24h")
-                    .orElse(Guessing.DEFAULT.per());
+                    .orElse(FailedLoginLimit.DEFAULT.per());
             fields.end();
-            return new Guessing(failures, per);
+            return new FailedLoginLimit(failures, per);
         }
 
         private static Optional<Duration> per(String text) {

@@ -51,7 +51,7 @@ final class CodingPolicyReader {
             if (!fields.has(field)) {
                 continue;
             }
-            levels.put(coding, Numbers.integer(fields, field, coding.usualLevel(), 1, coding.mostLevel()));
+            levels.put(coding, Numbers.integer(fields, field, coding.defaultLevel(), 1, coding.mostLevel()));
             if (!codings.contains(coding)) {
                 fields.mistake(field, "is not listed in encodings", "levels only for the listed encodings");
             }

@@ -147,8 +147,8 @@ final class ConsumerReader {
                 SignatureKey key = key(one);
                 if (counts.merge(key.id(), 1, Integer::sum) == 1) {
                     fields.reading().checks().unique(KEY_ID, key.id(), one.place("id"));
-                } else if (counts.getOrDefault(key.id(), 0) > SignatureKey.MAX_OF_AN_ID || !seen.add(key)) {
-                    one.mistake("id", "is used too often", "at most " + SignatureKey.MAX_OF_AN_ID + " different keys");
+                } else if (counts.getOrDefault(key.id(), 0) > SignatureKey.MAX_PER_ID || !seen.add(key)) {
+                    one.mistake("id", "is used too often", "at most " + SignatureKey.MAX_PER_ID + " different keys");
                 }
                 seen.add(key);
                 return key;

@@ -268,7 +268,7 @@ final class CrossChecks {
 
     /** Reports a certificate rule when no listener requests client certificates. */
     private void checkCertificate(Policy.Authorize authorize, Taker taker) {
-        if (authorize.rule().asksForCertificate() && !clientsAreAsked) {
+        if (authorize.rule().requiresCertificate() && !clientsAreAsked) {
             String message = "\"" + authorize.name() + "\" requires a client certificate, but no listener requests one";
             mistakes.add(taker.policiesAt, message, "a listener with tls.client");
         }
@@ -303,7 +303,7 @@ final class CrossChecks {
 
     /** The key must be available for requests on this route. */
     private void checkKey(RequestKey key, String owner, Taker taker, Map<String, Policy> byName) {
-        if (key.isOfConsumer() && !authenticates(taker, byName)) {
+        if (key.requiresConsumer() && !authenticates(taker, byName)) {
             String message = owner + " is keyed by " + key + ", but no policy here identifies a consumer";
             mistakes.add(taker.policiesAt, message, "an authenticate policy as well");
         }

@@ -256,7 +256,7 @@ final class ListenerReader {
             if (listener.has("tls") && listener.has("protocols")) {
                 listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
             }
-            return read(listener, Listener.PROTOCOLS, Listener.USUAL_PROTOCOLS);
+            return read(listener, Listener.PROTOCOLS, Listener.DEFAULT_PROTOCOLS);
         }
 
         /** The protocols offered by ALPN. */

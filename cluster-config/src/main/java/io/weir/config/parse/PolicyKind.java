@@ -82,7 +82,7 @@ public record PolicyKind<P extends Policy>(
                             RateLimitReader::read,
                             Rule.GUARDS)
                     .needsConsumer(limit ->
-                            limit.key().isOfConsumer() || !limit.plans().isEmpty()),
+                            limit.key().requiresConsumer() || !limit.plans().isEmpty()),
             of(
                     "authenticate",
                     Policy.Authenticate.class,
@@ -96,7 +96,7 @@ public record PolicyKind<P extends Policy>(
                             "a mapping such as { group: gold }",
                             AuthorizeReader::read,
                             Rule.GUARDS)
-                    .needsConsumer(policy -> policy.rule().asksWhoCalls()),
+                    .needsConsumer(policy -> policy.rule().requiresIdentity()),
             of("headers", Policy.Headers.class, "a mapping with request and response", FieldEditsReader::policy),
             of(
                     "address",

@@ -30,7 +30,7 @@ final class RequestLimitsReader {
         fields.end();
         if (fields.isEmptyList("content-types")) {
             fields.mistake("content-types", "is empty", "at least one media type, or omit the field");
-        } else if (fields.isEmpty() || limits.isNothing() && fields.has("require-content-type")) {
+        } else if (fields.isEmpty() || limits.isUnrestricted() && fields.has("require-content-type")) {
             String expected = "body, uri, content-types or require-content-type: true";
             fields.mistakes().add(fields.place(), "sets no limit", expected);
         }

@@ -70,7 +70,7 @@ final class RewriteChecks {
         } else if (kind == Variable.Kind.JWT && !hasClaims()) {
             mistakes.add(
                     place, asks + "no policy here requires a token", "an authenticate policy with a jwt credential");
-        } else if (kind.isOfConsumer() && find(Policy.Authenticate.class).isEmpty()) {
+        } else if (kind.requiresConsumer() && find(Policy.Authenticate.class).isEmpty()) {
             mistakes.add(place, asks + "no policy here identifies a consumer", "an authenticate policy as well");
         } else if ((kind == Variable.Kind.API_NAME || kind == Variable.Kind.API_VERSION) && !ofApi) {
             mistakes.add(place, asks + "a route is not an API version", "a version of an api that has the policy");

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.BrowserPolicy.SecurityField;
+import io.weir.config.model.BrowserPolicy.SecurityHeader;
 import io.weir.config.model.BrowserPolicy.SecurityHeaders;
 import io.weir.config.parse.CorsReader.Origins;
 import java.util.EnumMap;
@@ -17,10 +17,10 @@ final class SecurityHeadersReader {
     private static final String FRAMES =
             "off, deny, same-origin, or a list of same-origin and origins: " + Origins.ORIGIN;
     private static final int MAX_LENGTH = 8000;
-    private static final Map<SecurityField, Set<String>> WORDS = Map.of(
-            SecurityField.X_CONTENT_TYPE_OPTIONS,
+    private static final Map<SecurityHeader, Set<String>> WORDS = Map.of(
+            SecurityHeader.X_CONTENT_TYPE_OPTIONS,
             Set.of("nosniff"),
-            SecurityField.REFERRER_POLICY,
+            SecurityHeader.REFERRER_POLICY,
             Set.of(
                     "no-referrer",
                     "no-referrer-when-downgrade",
@@ -30,20 +30,20 @@ final class SecurityHeadersReader {
                     "strict-origin",
                     "strict-origin-when-cross-origin",
                     "unsafe-url"),
-            SecurityField.CROSS_ORIGIN_OPENER_POLICY,
+            SecurityHeader.CROSS_ORIGIN_OPENER_POLICY,
             Set.of("same-origin", "same-origin-allow-popups", "noopener-allow-popups", "unsafe-none"),
-            SecurityField.CROSS_ORIGIN_RESOURCE_POLICY,
+            SecurityHeader.CROSS_ORIGIN_RESOURCE_POLICY,
             Set.of("same-origin", "same-site", "cross-origin"),
-            SecurityField.CROSS_ORIGIN_EMBEDDER_POLICY,
+            SecurityHeader.CROSS_ORIGIN_EMBEDDER_POLICY,
             Set.of("require-corp", "credentialless", "unsafe-none"));
 
     private SecurityHeadersReader() {}
 
     static SecurityHeaders read(String name, Fields fields) {
-        Map<SecurityField, String> values = new EnumMap<>(SecurityField.class);
-        for (SecurityField field : SecurityField.values()) {
+        Map<SecurityHeader, String> values = new EnumMap<>(SecurityHeader.class);
+        for (SecurityHeader field : SecurityHeader.values()) {
             String value = fields.value(field.word(), text -> value(field, text), expected(field))
-                    .orElse(field.normal());
+                    .orElse(field.defaultValue());
             if (!value.isEmpty() && !value.equals(OFF)) {
                 values.put(field, value);
             }
@@ -60,14 +60,14 @@ final class SecurityHeadersReader {
         return headers;
     }
 
-    private static String expected(SecurityField field) {
+    private static String expected(SecurityHeader field) {
         Set<String> words = WORDS.get(field);
         return words == null
                 ? Terms.VALUE + ", at most " + MAX_LENGTH + " characters, or off"
                 : String.join(", ", words.stream().sorted().toList()) + " or off";
     }
 
-    private static Optional<String> value(SecurityField field, String text) {
+    private static Optional<String> value(SecurityHeader field, String text) {
         Set<String> words = WORDS.get(field);
         boolean known = words == null
                 ? !text.isEmpty()
@@ -82,8 +82,8 @@ final class SecurityHeadersReader {
     }
 
     /** An explicit {@code frame-ancestors} in the content security policy takes precedence. */
-    private static List<String> frames(Fields fields, Map<SecurityField, String> values) {
-        boolean said = saysFrames(values.getOrDefault(SecurityField.CONTENT_SECURITY_POLICY, ""));
+    private static List<String> frames(Fields fields, Map<SecurityHeader, String> values) {
+        boolean said = saysFrames(values.getOrDefault(SecurityHeader.CONTENT_SECURITY_POLICY, ""));
         if (fields.tree("frames") == null) {
             return said ? List.of(OFF) : List.of("deny");
         }

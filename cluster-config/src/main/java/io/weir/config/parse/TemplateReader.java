@@ -80,7 +80,7 @@ public final class TemplateReader {
             mistake("has an unknown variable {" + word + "}" + suggestion(word), expected());
         } else if (isOfCookies(variable.get())) {
             mistake("uses {" + word + "}, which contains the gateway's own cookies", "another header");
-        } else if (variable.get().kind().isOfAnswer() && !ofAnswer) {
+        } else if (variable.get().kind().requiresResponse() && !ofAnswer) {
             mistake("uses {" + word + "} before there is a response", "variables of the request");
         } else {
             endText();
@@ -107,7 +107,7 @@ public final class TemplateReader {
 
     private List<Variable.Kind> kinds() {
         return Arrays.stream(Variable.Kind.values())
-                .filter(kind -> ofAnswer || !kind.isOfAnswer())
+                .filter(kind -> ofAnswer || !kind.requiresResponse())
                 .toList();
     }
 

@@ -163,7 +163,7 @@ public final class ListenerSet {
                     Optional.empty(),
                     Optional.empty(),
                     false,
-                    Listener.USUAL_PROTOCOLS);
+                    Listener.DEFAULT_PROTOCOLS);
         }
 
         /** A route on which {@code doorkeeper} responds to every request. */

@@ -1,6 +1,6 @@
 package io.weir.node.filter.auth;
 
-import io.weir.config.model.Policy.Guessing;
+import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.BasicAuthenticator.PasswordChecks;
 import io.weir.node.state.Limiter.Limiters;
@@ -17,7 +17,7 @@ public final class AuthenticationState {
     private final PasswordChecks passwords;
     private final BoundedWork signatures;
     private final Limiters limiters;
-    private final Map<Guessing, Guesses> guesses = new ConcurrentHashMap<>();
+    private final Map<FailedLoginLimit, Guesses> guesses = new ConcurrentHashMap<>();
 
     public AuthenticationState(CompilerPorts ports) {
         passwords = new PasswordChecks(ports.workers());
@@ -35,7 +35,7 @@ public final class AuthenticationState {
     }
 
     /** Shared by policies with the same limit, so that failures count against all of them. */
-    Guesses guesses(Optional<Guessing> terms) {
+    Guesses guesses(Optional<FailedLoginLimit> terms) {
         return terms.map(some -> guesses.computeIfAbsent(some, one -> Guesses.of(one, limiters)))
                 .orElse(Guesses.NOT_COUNTED);
     }

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Policy.Guessing;
+import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.RequestKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitAnswer;
@@ -59,7 +59,7 @@ final class Guesses {
         this.limiters = limiters;
     }
 
-    static Guesses of(Guessing terms, Limiters limiters) {
+    static Guesses of(FailedLoginLimit terms, Limiters limiters) {
         double rate = terms.failures() / (terms.per().toMillis() / 1e3);
         Limiter[] made = new Limiter[COUNTED.length];
         for (int i = 0; i < made.length; i++) {

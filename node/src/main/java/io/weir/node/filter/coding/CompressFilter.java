@@ -108,7 +108,7 @@ public final class CompressFilter implements Filter {
         if (count[0] == MAX_AT_WORK) {
             return null;
         }
-        Compressor begun = Codings.compressor(coding, policy.levels().getOrDefault(coding, coding.usualLevel()));
+        Compressor begun = Codings.compressor(coding, policy.levels().getOrDefault(coding, coding.defaultLevel()));
         count[0]++;
         return begun;
     }
@@ -252,7 +252,7 @@ public final class CompressFilter implements Filter {
             this.plain = plain;
             this.codings = Codings.available(policy.name(), policy.codings());
             for (ContentCoding coding : codings) {
-                coded.put(coding, compressed(coding, policy.levels().getOrDefault(coding, coding.usualLevel())));
+                coded.put(coding, compressed(coding, policy.levels().getOrDefault(coding, coding.defaultLevel())));
             }
         }
 

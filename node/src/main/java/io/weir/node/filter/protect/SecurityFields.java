@@ -1,6 +1,6 @@
 package io.weir.node.filter.protect;
 
-import io.weir.config.model.BrowserPolicy.SecurityField;
+import io.weir.config.model.BrowserPolicy.SecurityHeader;
 import io.weir.config.model.BrowserPolicy.SecurityHeaders;
 import io.weir.config.model.FieldEdits;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Compiles {@code security-headers} into static response edits, so that no filter is needed. */
 public final class SecurityFields {
-    private static final String CSP = SecurityField.CONTENT_SECURITY_POLICY.header();
+    private static final String CSP = SecurityHeader.CONTENT_SECURITY_POLICY.header();
     private static final String FRAME_OPTIONS = "X-Frame-Options";
 
     private final Map<String, String> fields = new LinkedHashMap<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Policy.Guessing;
+import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.node.control.limit.ClusterLimits;
 import io.weir.node.filter.CompilerPorts;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class GuessesTest {
     private static final int FAILURES = 3;
-    private static final Guessing TERMS = new Guessing(FAILURES, Duration.ofHours(10));
+    private static final FailedLoginLimit TERMS = new FailedLoginLimit(FAILURES, Duration.ofHours(10));
 
     /** PBKDF2 with few rounds, of "secret". */
     private static final String PASSWORD = hash("secret");
@@ -172,7 +172,7 @@ final class GuessesTest {
         }
     }
 
-    private static AuthenticateFilter filter(Optional<Guessing> guessing, Limiters limiters) {
+    private static AuthenticateFilter filter(Optional<FailedLoginLimit> guessing, Limiters limiters) {
         CompilerPorts ports = FakePorts.compiler(new EndpointStatuses(), limiters, HostResolver.SYSTEM);
         Requirement either = Requirement.anyOf(
                 new Credential.ApiKey(Credential.Place.HEADER, "X-Api-Key", Optional.empty()),

@@ -43,7 +43,7 @@ public final class FilledTemplate {
         for (int i = 0; i < parts.length; i++) {
             literals[i] = parts[i] instanceof Template.Text text ? landing.literal(text.text()) : "";
             Variable variable = parts[i] instanceof Template.Filled filled ? filled.variable() : null;
-            boolean later = variable != null && variable.kind().isOfAnswer();
+            boolean later = variable != null && variable.kind().requiresResponse();
             answers |= later;
             sources[i] = variable == null || later ? OF_ANSWER : Source.of(variable);
             fields[i] = FieldName.of(variable == null ? "" : variable.name());
@@ -124,7 +124,7 @@ public final class FilledTemplate {
         @Nullable String[] known = new String[parts.length];
         for (int i = 0; i < parts.length; i++) {
             known[i] = parts[i] instanceof Template.Filled filled
-                    ? filled.variable().kind().isOfAnswer() ? null : spelled(filled, sources[i].of(exchange))
+                    ? filled.variable().kind().requiresResponse() ? null : spelled(filled, sources[i].of(exchange))
                     : literals[i];
         }
         return new Bound(this, known);
