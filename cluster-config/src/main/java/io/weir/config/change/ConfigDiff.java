@@ -4,7 +4,7 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.EnumWords;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
@@ -22,7 +22,7 @@ public final class ConfigDiff {
     private ConfigDiff() {}
 
     /** In configuration order, with removals last within each kind. Reordering is not a change. */
-    public static List<ResourceChange> between(GatewayDocument before, GatewayDocument after) {
+    public static List<ResourceChange> between(GatewayConfig before, GatewayConfig after) {
         ConfigDiff diff = new ConfigDiff();
         diff.compare(ResourceChange.Kind.LISTENER, before.listeners(), after.listeners(), Listener::name);
         diff.compare(ResourceChange.Kind.UPSTREAM, before.upstreams(), after.upstreams(), Upstream::name);

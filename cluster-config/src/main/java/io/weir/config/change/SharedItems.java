@@ -3,7 +3,7 @@ package io.weir.config.change;
 import io.weir.config.model.Api;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Consumer;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
@@ -19,8 +19,8 @@ public final class SharedItems {
     private SharedItems() {}
 
     /** A configuration equal to {@code next} that reuses the unchanged items of {@code before}. */
-    public static GatewayDocument of(GatewayDocument before, GatewayDocument next) {
-        return new GatewayDocument(
+    public static GatewayConfig of(GatewayConfig before, GatewayConfig next) {
+        return new GatewayConfig(
                 share(before.listeners(), next.listeners(), Listener::name),
                 share(before.upstreams(), next.upstreams(), Upstream::name),
                 share(before.policies(), next.policies(), Policy::name),

@@ -1,4 +1,4 @@
-/** The gateway configuration as immutable records, without validation or I/O. Start with {@link GatewayDocument}. */
+/** The gateway configuration as immutable records, without validation or I/O. Start with {@link GatewayConfig}. */
 @NullMarked
 package io.weir.config.model;
 

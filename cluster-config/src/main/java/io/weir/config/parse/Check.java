@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.parse.Place.Position;
 import io.weir.config.size.HeapGuard.HeapFullException;
@@ -33,7 +33,7 @@ public final class Check {
     public record Findings(List<String> mistakes, List<String> warnings) {}
 
     /** @param files checks the files that the configuration refers to */
-    public static int run(Path file, PrintStream out, Function<GatewayDocument, Findings> files) {
+    public static int run(Path file, PrintStream out, Function<GatewayConfig, Findings> files) {
         String text;
         try {
             text = Files.readString(file);
@@ -66,7 +66,7 @@ public final class Check {
                         () -> result.mistakes().stream().map(Mistake::toString).toList());
     }
 
-    private static List<String> valid(GatewayDocument document, ParseResult result, String fileName) {
+    private static List<String> valid(GatewayConfig document, ParseResult result, String fileName) {
         List<String> lines = new ArrayList<>();
         lines.add(fileName + ": valid: " + summary(document));
         for (Warnings.Warning warning : Warnings.all(document)) {
@@ -77,7 +77,7 @@ public final class Check {
         return lines;
     }
 
-    private static String summary(GatewayDocument document) {
+    private static String summary(GatewayConfig document) {
         return String.join(
                 ", ",
                 count(document.listeners(), "listener"),

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 
 /**
  * A valid configuration.
@@ -8,9 +8,9 @@ import io.weir.config.model.GatewayDocument;
  * @param text as submitted, including comments and order
  * @param document the parsed form
  */
-public record Configuration(String text, GatewayDocument document) {
+public record Configuration(String text, GatewayConfig document) {
     /** The configuration of a new cluster. */
-    public static final Configuration EMPTY = new Configuration("weir: 1\n", GatewayDocument.EMPTY);
+    public static final Configuration EMPTY = new Configuration("weir: 1\n", GatewayConfig.EMPTY);
 
     /** @throws IllegalArgumentException listing the errors, if the text is invalid */
     public static Configuration of(String text) {

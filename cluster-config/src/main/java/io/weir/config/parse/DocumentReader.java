@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.GatewayDocument;
-import io.weir.config.model.GatewayDocument.Defaults;
+import io.weir.config.model.GatewayConfig;
+import io.weir.config.model.GatewayConfig.Defaults;
 import io.weir.config.parse.Place.Path;
 import io.weir.config.parse.Place.Position;
 import io.weir.config.parse.Reading.Names;
@@ -43,7 +43,7 @@ public final class DocumentReader {
             mistakes.add(e.at(), "", e.reason(), "a configuration in YAML or JSON");
             return ParseResult.wrong(mistakes.sorted());
         }
-        GatewayDocument document = document(reading, tree, lists);
+        GatewayConfig document = document(reading, tree, lists);
         return mistakes.isEmpty()
                 ? ParseResult.of(document, reading.names().places(Names.Kind.POLICY))
                 : ParseResult.wrong(mistakes.sorted());
@@ -59,7 +59,7 @@ public final class DocumentReader {
         return json ? JsonTree.read(text, mistakes, lists) : YamlTree.read(text, mistakes, lists);
     }
 
-    private static GatewayDocument document(Reading reading, Tree tree, DocumentLists lists) {
+    private static GatewayConfig document(Reading reading, Tree tree, DocumentLists lists) {
         Fields fields = Fields.of(reading, tree, Path.ROOT, "a mapping that begins with weir: 1");
         fields.required("weir", text -> Terms.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {
@@ -72,7 +72,7 @@ public final class DocumentReader {
         fields.later("caches", "clusters", "plugins", "secrets").end();
         reading.names().check();
         reading.checks().check(lists.policies.items, lists.upstreams.items);
-        return new GatewayDocument(
+        return new GatewayConfig(
                 lists.listeners.items,
                 lists.upstreams.items,
                 lists.policies.items,

@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.adapt.AdaptationVerifier;
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.parse.Place.Path;
 import io.weir.config.parse.Tree.ListItems;
@@ -50,7 +50,7 @@ public final class ExampleFile {
     }
 
     /** Checks the example files of a configuration read from {@code document}. Returns one line per error. */
-    static List<String> lines(GatewayDocument parsed, java.nio.file.Path document) {
+    static List<String> lines(GatewayConfig parsed, java.nio.file.Path document) {
         List<String> lines = new ArrayList<>();
         for (Api api : parsed.apis()) {
             for (Api.Version version : api.versions()) {

@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Credential;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match;
@@ -39,7 +39,7 @@ final class LoginWarnings {
     private final Map<String, List<Taker>> takers = new LinkedHashMap<>();
     private final List<Warnings.Warning> found = new ArrayList<>();
 
-    private LoginWarnings(GatewayDocument document) {
+    private LoginWarnings(GatewayConfig document) {
         for (Policy policy : document.policies()) {
             if (policy instanceof Policy.Authenticate authenticate) {
                 List<Login> own = authenticate.requirement().credentials().stream()
@@ -57,7 +57,7 @@ final class LoginWarnings {
         }
     }
 
-    static List<Warnings.Warning> of(GatewayDocument document) {
+    static List<Warnings.Warning> of(GatewayConfig document) {
         LoginWarnings warnings = new LoginWarnings(document);
         warnings.logins.values().forEach(own -> own.forEach(warnings::check));
         return warnings.found;

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Place.Position;
 import java.util.List;
 import java.util.Map;
@@ -12,22 +12,22 @@ import java.util.function.UnaryOperator;
  *
  * @param policies the position of each policy in a valid configuration, by name
  */
-public record ParseResult(Optional<GatewayDocument> document, List<Mistake> mistakes, Map<String, Position> policies) {
+public record ParseResult(Optional<GatewayConfig> document, List<Mistake> mistakes, Map<String, Position> policies) {
     public ParseResult {
         mistakes = List.copyOf(mistakes);
         policies = Map.copyOf(policies);
     }
 
-    static ParseResult of(GatewayDocument document, Map<String, Position> policies) {
+    static ParseResult of(GatewayConfig document, Map<String, Position> policies) {
         return new ParseResult(Optional.of(document), List.of(), policies);
     }
 
-    static ParseResult of(GatewayDocument document) {
+    static ParseResult of(GatewayConfig document) {
         return of(document, Map.of());
     }
 
     /** Applies {@code change} to the configuration, if valid. */
-    ParseResult with(UnaryOperator<GatewayDocument> change) {
+    ParseResult with(UnaryOperator<GatewayConfig> change) {
         return new ParseResult(document.map(change), mistakes, policies);
     }
 
@@ -36,7 +36,7 @@ public record ParseResult(Optional<GatewayDocument> document, List<Mistake> mist
     }
 
     /** @throws IllegalArgumentException listing the errors, if any */
-    public GatewayDocument orThrow() {
+    public GatewayConfig orThrow() {
         return document.orElseThrow(() -> new IllegalArgumentException(
                 String.join("\n", mistakes.stream().map(Mistake::toString).toList())));
     }

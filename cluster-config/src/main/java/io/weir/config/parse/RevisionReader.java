@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.change.SharedItems;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.size.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class RevisionReader {
     }
 
     /** Like {@link DocumentReader#read}, but shares unchanged items with {@code live} and omits policy positions. */
-    public ParseResult read(String text, String fileName, GatewayDocument live) {
+    public ParseResult read(String text, String fileName, GatewayConfig live) {
         if (text.length() < minLength || text.length() > DocumentReader.MAX_CHARACTERS || !hasPlainOffsets(text)) {
             return DocumentReader.read(text, fileName).with(document -> SharedItems.of(live, document));
         }
@@ -52,7 +52,7 @@ public final class RevisionReader {
     }
 
     /** Empty if a full parse is needed, which also locates any errors. */
-    private static Optional<ReadText> change(ReadText before, String text, String fileName, GatewayDocument live) {
+    private static Optional<ReadText> change(ReadText before, String text, String fileName, GatewayConfig live) {
         ReadText.Shortened shortened = before.shorten(text);
         Reading reading = Reading.of(fileName);
         DocumentLists lists = new DocumentLists(reading, HeapGuard.start(), before, shortened.runs());
@@ -73,9 +73,9 @@ public final class RevisionReader {
      *
      * @param starts the character offset of each list item
      */
-    record ReadText(String text, GatewayDocument document, Map<String, int[]> starts) {
+    record ReadText(String text, GatewayConfig document, Map<String, int[]> starts) {
         private static final int BLOCK = 1024;
-        static final ReadText NONE = new ReadText("", GatewayDocument.EMPTY, Map.of());
+        static final ReadText NONE = new ReadText("", GatewayConfig.EMPTY, Map.of());
 
         /**
          * A run of unchanged items omitted from the new text.

@@ -4,7 +4,7 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.ClaimMapping;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.PathHandling.Aspect;
 import io.weir.config.model.Policy;
@@ -34,11 +34,11 @@ public final class Warnings {
     record Warning(String policy, String text) {}
 
     /** One line per warning, in configuration order. The last of each kind counts those omitted. */
-    public static List<String> of(GatewayDocument document) {
+    public static List<String> of(GatewayConfig document) {
         return all(document).stream().map(Warning::text).toList();
     }
 
-    static List<Warning> all(GatewayDocument document) {
+    static List<Warning> all(GatewayConfig document) {
         List<String> denied = new ArrayList<>();
         if (document.defaults().deniesWithoutRule()) {
             addDenied(document, denied);
@@ -59,7 +59,7 @@ public final class Warnings {
         return first;
     }
 
-    private static void addDenied(GatewayDocument document, List<String> lines) {
+    private static void addDenied(GatewayConfig document, List<String> lines) {
         Set<String> rules = new HashSet<>();
         for (Policy policy : document.policies()) {
             if (policy instanceof Policy.Authorize) {
@@ -90,7 +90,7 @@ public final class Warnings {
 
         private AmbiguityWarnings() {}
 
-        static List<Warnings.Warning> of(GatewayDocument document) {
+        static List<Warnings.Warning> of(GatewayConfig document) {
             List<Warnings.Warning> found = new ArrayList<>();
             addNames(document, found);
             addPaths(document, found);
@@ -98,7 +98,7 @@ public final class Warnings {
         }
 
         /** Finds consumers with their own credentials that anyone with a token for their name could impersonate. */
-        private static void addNames(GatewayDocument document, List<Warnings.Warning> found) {
+        private static void addNames(GatewayConfig document, List<Warnings.Warning> found) {
             List<String> names = document.consumers().stream()
                     .filter(consumer -> consumer.tokens().isEmpty() && hasCredentials(consumer))
                     .map(Consumer::name)
@@ -144,7 +144,7 @@ public final class Warnings {
         }
 
         /** Finds routes with different policies whose paths some backends treat as equal. */
-        private static void addPaths(GatewayDocument document, List<Warnings.Warning> found) {
+        private static void addPaths(GatewayConfig document, List<Warnings.Warning> found) {
             Map<String, PathHandling> upstreams = new HashMap<>();
             for (Upstream upstream : document.upstreams()) {
                 upstreams.put(upstream.name(), upstream.paths());
@@ -182,7 +182,7 @@ public final class Warnings {
         }
 
         private static Set<Aspect> mayIgnore(
-                Action action, Map<String, PathHandling> upstreams, GatewayDocument document) {
+                Action action, Map<String, PathHandling> upstreams, GatewayConfig document) {
             Set<Aspect> ignored = EnumSet.noneOf(Aspect.class);
             for (Action.Target target :
                     action instanceof Action.Forward forward ? forward.targets() : List.<Action.Target>of()) {

@@ -2,7 +2,7 @@ package io.weir.config.size;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Consumer;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Upstream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +41,7 @@ public record MemoryNeed(List<Part> parts) {
     }
 
     /** @param characters of its canonical form */
-    public static MemoryNeed of(GatewayDocument document, long characters) {
+    public static MemoryNeed of(GatewayConfig document, long characters) {
         List<Part> parts = new ArrayList<>();
         parts.add(Part.of("routes", document.routes().size(), ROUTE));
         parts.add(Part.of(

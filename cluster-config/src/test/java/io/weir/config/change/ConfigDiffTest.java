@@ -3,7 +3,7 @@ package io.weir.config.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.change.ConfigDiff.ResourceChange;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class ConfigDiffTest {
     @Test
     void equalDocumentsDoNotDiffer() {
         assertThat(ConfigDiff.between(read(BASE), read(BASE))).isEmpty();
-        assertThat(ConfigDiff.between(GatewayDocument.EMPTY, read(BASE))).hasSize(3);
+        assertThat(ConfigDiff.between(GatewayConfig.EMPTY, read(BASE))).hasSize(3);
     }
 
     @Test
@@ -47,7 +47,7 @@ class ConfigDiffTest {
                 .containsExactly("defaults authorize: changed");
     }
 
-    private static GatewayDocument read(String text) {
+    private static GatewayConfig read(String text) {
         return DocumentReader.read(text, "test.yaml").orThrow();
     }
 }

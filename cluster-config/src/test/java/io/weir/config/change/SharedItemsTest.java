@@ -2,7 +2,7 @@ package io.weir.config.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import org.junit.jupiter.api.Test;
 
@@ -18,9 +18,9 @@ class SharedItemsTest {
 
     @Test
     void revisionsShareWhatIsEqualInThem() {
-        GatewayDocument before = read(TEXT);
-        GatewayDocument next = read(TEXT.replace("path: /two", "path: /other"));
-        GatewayDocument shared = SharedItems.of(before, next);
+        GatewayConfig before = read(TEXT);
+        GatewayConfig next = read(TEXT.replace("path: /two", "path: /other"));
+        GatewayConfig shared = SharedItems.of(before, next);
         assertThat(shared).isEqualTo(next);
         assertThat(shared.upstreams()).isSameAs(before.upstreams());
         assertThat(shared.routes().get(0)).isSameAs(before.routes().get(0));
@@ -29,12 +29,12 @@ class SharedItemsTest {
 
     @Test
     void theOrderAndWhatIsGoneAreThoseOfTheNext() {
-        GatewayDocument next = read(TEXT.replace("name: one", "name: three"));
+        GatewayConfig next = read(TEXT.replace("name: one", "name: three"));
         assertThat(SharedItems.of(read(TEXT), next)).isEqualTo(next);
-        assertThat(SharedItems.of(read(TEXT), GatewayDocument.EMPTY)).isEqualTo(GatewayDocument.EMPTY);
+        assertThat(SharedItems.of(read(TEXT), GatewayConfig.EMPTY)).isEqualTo(GatewayConfig.EMPTY);
     }
 
-    private static GatewayDocument read(String text) {
+    private static GatewayConfig read(String text) {
         return DocumentReader.read(text, "t.yaml").orThrow();
     }
 }

@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.size.HeapGuard;
 import io.weir.config.size.HeapGuard.HeapFullException;
@@ -368,7 +368,7 @@ class DocumentMistakesTest {
                 upstreams: [{ name: a, endpoints: &both [127.0.0.1:1, 127.0.0.1:2] }, { name: b, endpoints: *both }]
                 routes: &routes [{ name: a, match: { path: /a }, to: a }]
                 """;
-        GatewayDocument document = DocumentReader.read(text, "t.yaml").orThrow();
+        GatewayConfig document = DocumentReader.read(text, "t.yaml").orThrow();
         assertThat(document.upstreams().get(1).endpoints())
                 .isEqualTo(document.upstreams().get(0).endpoints())
                 .hasSize(2);

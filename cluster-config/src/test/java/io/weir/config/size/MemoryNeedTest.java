@@ -3,7 +3,7 @@ package io.weir.config.size;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Consumer;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class MemoryNeedTest {
     private static final long MIB = 1 << 20;
-    private static final GatewayDocument ONE = DocumentReader.read(
+    private static final GatewayConfig ONE = DocumentReader.read(
                     """
                     weir: 1
                     upstreams: [{ name: a, endpoints: [127.0.0.1:1] }]
@@ -48,25 +48,25 @@ class MemoryNeedTest {
 
     @Test
     void countsEndpointsConsumersAndTheirCredentials() {
-        GatewayDocument endpoints = DocumentReader.read(
+        GatewayConfig endpoints = DocumentReader.read(
                         "weir: 1\nupstreams: [{ name: a, endpoints: [127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3] }]",
                         "e.yaml")
                 .orThrow();
         assertThat(MemoryNeed.of(endpoints, 0).parts()).contains(MemoryNeed.Part.of("endpoints", 3, 2_000));
         Consumer consumer = ONE.consumers().get(0);
-        GatewayDocument consumers = with(ONE, ONE.routes().size(), Collections.nCopies(500_000, consumer));
+        GatewayConfig consumers = with(ONE, ONE.routes().size(), Collections.nCopies(500_000, consumer));
         assertThat(MemoryNeed.of(consumers, 0)
                         .refusal(MemoryNeed.NONE, 512 * MIB)
                         .orElseThrow())
                 .contains("500000 consumers");
     }
 
-    private static GatewayDocument routes(int count) {
+    private static GatewayConfig routes(int count) {
         return with(ONE, count, List.of());
     }
 
-    private static GatewayDocument with(GatewayDocument document, int routes, List<Consumer> consumers) {
-        return new GatewayDocument(
+    private static GatewayConfig with(GatewayConfig document, int routes, List<Consumer> consumers) {
+        return new GatewayConfig(
                 document.listeners(),
                 document.upstreams(),
                 document.policies(),

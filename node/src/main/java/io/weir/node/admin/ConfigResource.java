@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.EnumWords;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ConfigurationSchema;
 import io.weir.config.parse.DocumentText;
@@ -167,7 +167,7 @@ final class ConfigResource {
         }
     }
 
-    private static GatewayDocument document(ParseResult result) {
+    private static GatewayConfig document(ParseResult result) {
         return result.document().orElseThrow(() -> {
             int count = result.mistakes().size();
             Problem problem = new Problem(
@@ -188,7 +188,7 @@ final class ConfigResource {
     }
 
     private HttpResponse answer(
-            Outcome outcome, GatewayDocument document, OptionalLong ifMatch, boolean dryRun, List<String> missing) {
+            Outcome outcome, GatewayConfig document, OptionalLong ifMatch, boolean dryRun, List<String> missing) {
         if (outcome instanceof Outcome.Accepted accepted) {
             HttpResponse answer = Answers.json(
                     200,
@@ -232,7 +232,7 @@ final class ConfigResource {
         return begun.endsWith(".") ? begun : begun + ".";
     }
 
-    private List<String> warnings(GatewayDocument document) {
+    private List<String> warnings(GatewayConfig document) {
         List<String> warnings = new ArrayList<>(Warnings.of(document));
         warnings.addAll(certificates.warnings(document));
         return warnings;

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.Consumer;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.config.model.Upstream;
@@ -33,7 +33,7 @@ final class KeyedResource {
         call.allowQuery("policy", "key");
         String name = call.requiredQuery("policy", "the name of a rate-limit policy");
         String key = call.requiredQuery("key", "a consumer, an address, … depending on the policy's key");
-        GatewayDocument document = ports.config().live().document();
+        GatewayConfig document = ports.config().live().document();
         Policy.RateLimit policy = document.policies().stream()
                 .filter(Policy.RateLimit.class::isInstance)
                 .map(Policy.RateLimit.class::cast)

@@ -1,6 +1,6 @@
 package io.weir.node.app;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.certificates.NodeCertificates;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
@@ -34,12 +34,11 @@ final class GatewayStager implements Stager {
     }
 
     @Override
-    public CompletionStage<Staged> stage(
-            long revision, String documentHash, GatewayDocument document, boolean decided) {
+    public CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, boolean decided) {
         return CompletableFuture.supplyAsync(() -> prepare(revision, documentHash, document, decided), blocking);
     }
 
-    private Staged prepare(long revision, String documentHash, GatewayDocument document, boolean decided) {
+    private Staged prepare(long revision, String documentHash, GatewayConfig document, boolean decided) {
         NodeCertificates.Staged loaded = certificates.stage(document, decided);
         try {
             Snapshot snapshot = compiler.compile(revision, documentHash, document);

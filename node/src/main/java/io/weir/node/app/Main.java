@@ -1,6 +1,6 @@
 package io.weir.node.app;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Check;
 import io.weir.config.parse.ConfigurationSchema;
 import io.weir.node.app.cert.CertCommand;
@@ -86,7 +86,7 @@ public final class Main {
         @Parameters(paramLabel = "FILE", description = "The configuration file, YAML or JSON.")
         private Path file = Path.of("weir.yaml");
 
-        private Check.Findings contracts(GatewayDocument document) {
+        private Check.Findings contracts(GatewayConfig document) {
             Path folder = file.toAbsolutePath().getParent();
             DocumentFiles files = new DocumentFiles(folder == null ? Path.of("") : folder);
             List<String> mistakes = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.weir.node.filter;
 import io.weir.config.model.BrowserPolicy;
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.FieldEdits;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HttpsPolicy;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Protection;
@@ -79,7 +79,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private final Map<List<Filter>, Filter[]> chains = new HashMap<>();
     private final Map<String, Filter> limitFilters = new HashMap<>();
     private final FilterFactories factories = new FilterFactories();
-    private final GatewayDocument document;
+    private final GatewayConfig document;
     private final Consumers consumers;
     private final CompilerPorts ports;
     private final AuthenticationState authentication;
@@ -92,7 +92,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private final Filter denyWithoutRule = new DenyFilter(NO_RULE);
     private final boolean deniesWithoutRule;
 
-    FilterChain(GatewayDocument document, CompilerPorts ports, AuthenticationState authentication) {
+    FilterChain(GatewayConfig document, CompilerPorts ports, AuthenticationState authentication) {
         this.document = document;
         this.ports = ports;
         this.authentication = authentication;
@@ -141,7 +141,7 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     @Override
-    public GatewayDocument configuration() {
+    public GatewayConfig configuration() {
         return document;
     }
 

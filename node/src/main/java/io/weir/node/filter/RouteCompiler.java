@@ -2,7 +2,7 @@ package io.weir.node.filter;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.FieldEdits;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class RouteCompiler {
     private static final byte[] NO_LINES = new byte[0];
 
-    private final GatewayDocument document;
+    private final GatewayConfig document;
     private final Map<String, UpstreamPlan> upstreams;
     private final FilterChain chain;
     private final DocumentFiles files;
@@ -66,7 +66,7 @@ final class RouteCompiler {
     private record Guarding(List<String> policies, Action action) {}
 
     RouteCompiler(
-            GatewayDocument document,
+            GatewayConfig document,
             Map<String, UpstreamPlan> upstreams,
             CompilerPorts ports,
             AuthenticationState authentication) {

@@ -1,7 +1,7 @@
 package io.weir.node.filter;
 
 import io.weir.config.model.Endpoint;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
 import io.weir.config.model.Upstream;
@@ -36,7 +36,7 @@ public final class SnapshotCompiler {
      *     error: its endpoint is left unresolved, and connecting to it fails
      * @throws StagingException when something outside the document that it refers to cannot be used
      */
-    public Snapshot compile(long revision, String documentHash, GatewayDocument document) {
+    public Snapshot compile(long revision, String documentHash, GatewayConfig document) {
         try {
             return compiled(revision, documentHash, document);
         } catch (HeapFullException e) {
@@ -44,7 +44,7 @@ public final class SnapshotCompiler {
         }
     }
 
-    private Snapshot compiled(long revision, String documentHash, GatewayDocument document) {
+    private Snapshot compiled(long revision, String documentHash, GatewayConfig document) {
         Map<String, UpstreamPlan> upstreams = upstreams(document);
         RouteCompiler routes = new RouteCompiler(document, upstreams, ports, authentication);
         return new Snapshot(
@@ -57,7 +57,7 @@ public final class SnapshotCompiler {
                 tcp(document, upstreams));
     }
 
-    private static Map<String, TcpPlan> tcp(GatewayDocument document, Map<String, UpstreamPlan> upstreams) {
+    private static Map<String, TcpPlan> tcp(GatewayConfig document, Map<String, UpstreamPlan> upstreams) {
         Map<String, TcpPlan> plans = new HashMap<>();
         for (Listener listener : document.listeners()) {
             listener.tcp().ifPresent(tcp -> plans.put(listener.name(), plan(tcp, upstreams)));
@@ -71,7 +71,7 @@ public final class SnapshotCompiler {
         return new TcpPlan(new NameTable<>(byName), tcp.to().map(upstreams::get).orElse(null));
     }
 
-    private Map<String, UpstreamPlan> upstreams(GatewayDocument document) {
+    private Map<String, UpstreamPlan> upstreams(GatewayConfig document) {
         Map<String, Optional<InetAddress>> resolved = new HashMap<>();
         Map<String, UpstreamPlan> plans = new LinkedHashMap<>();
         for (Upstream upstream : document.upstreams()) {

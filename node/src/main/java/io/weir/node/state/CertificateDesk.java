@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -31,7 +31,7 @@ public interface CertificateDesk {
     CompletionStage<Outcome> orderAnew(String name);
 
     /** Problems that clients would have with this configuration and the current certificates, one per line. */
-    List<String> warnings(GatewayDocument document);
+    List<String> warnings(GatewayConfig document);
 
     /**
      * A certificate's state on this node.

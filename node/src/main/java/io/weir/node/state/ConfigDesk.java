@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import java.util.List;
@@ -43,7 +43,7 @@ public interface ConfigDesk {
 
     /** @param revision 0 if there is no configuration yet */
     record Live(long revision, String hash, Configuration configuration) {
-        public GatewayDocument document() {
+        public GatewayConfig document() {
             return configuration.document();
         }
     }

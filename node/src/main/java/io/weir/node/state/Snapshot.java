@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.node.decide.tls.NameTable;
 import java.util.List;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 public record Snapshot(
         long revision,
         String documentHash,
-        GatewayDocument document,
+        GatewayConfig document,
         List<Listener> listeners,
         Routing routing,
         Map<String, UpstreamPlan> upstreams,
         Map<String, TcpPlan> tcp) {
     public static final Snapshot EMPTY =
-            new Snapshot(0, "", GatewayDocument.EMPTY, List.of(), Routing.NONE, Map.of(), Map.of());
+            new Snapshot(0, "", GatewayConfig.EMPTY, List.of(), Routing.NONE, Map.of(), Map.of());
 
     public Snapshot {
         listeners = List.copyOf(listeners);

@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import java.util.concurrent.CompletionStage;
 
 /** Prepares a revision on this node without any effect on traffic: compiles it, binds new listeners. Thread-safe. */
@@ -11,7 +11,7 @@ public interface Stager {
      * @param decided the revision is already live in the cluster, so rejecting it would only exclude this node;
      *     tolerate problems such as a certificate that has since expired
      */
-    CompletionStage<Staged> stage(long revision, String documentHash, GatewayDocument document, boolean decided);
+    CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, boolean decided);
 
     /** A revision that can go live at once. Exactly one of the two is called. */
     interface Staged {

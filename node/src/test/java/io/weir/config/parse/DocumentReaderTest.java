@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Credential;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
@@ -32,7 +32,7 @@ class DocumentReaderTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HASH")
     void readsEveryBalancingStrategyByItsWord(Balance.Kind kind) {
-        GatewayDocument document =
+        GatewayConfig document =
                 read("weir: 1\nupstreams: [{ name: u, endpoints: [a:1], balance: " + kind.word() + " }]");
 
         assertThat(document.upstreams().get(0).balance()).isEqualTo(new Balance(kind, Optional.empty()));
@@ -43,7 +43,7 @@ class DocumentReaderTest {
         ParseResult result = DocumentReader.read(Files.readString(EXAMPLE), "weir.yaml");
 
         assertThat(result.mistakes()).isEmpty();
-        GatewayDocument document = result.orThrow();
+        GatewayConfig document = result.orThrow();
         assertThat(document.listeners()).extracting(listener -> listener.name()).containsExactly("public", "secure");
         assertThat(document.apis().get(0).versions().get(0).sunset()).contains(LocalDate.of(2027, 6, 1));
         assertThat(document.routes()).extracting(route -> route.name()).contains("ping", "canary", "limited");
@@ -69,7 +69,7 @@ class DocumentReaderTest {
 
     @Test
     void anUpstreamIsReadWithEverythingItCanSay() {
-        GatewayDocument document = read(
+        GatewayConfig document = read(
                 """
                 weir: 1
                 upstreams:
@@ -120,7 +120,7 @@ class DocumentReaderTest {
 
     @Test
     void policiesAreReadWithTheirUnits() {
-        GatewayDocument document = read(
+        GatewayConfig document = read(
                 """
                 weir: 1
                 policies:
@@ -145,7 +145,7 @@ class DocumentReaderTest {
 
     @Test
     void routesForwardRedirectOrRespond() {
-        GatewayDocument document = read(
+        GatewayConfig document = read(
                 """
                 weir: 1
                 upstreams: [ { name: a, endpoints: [localhost:1] }, { name: b, endpoints: [localhost:2] } ]
@@ -182,7 +182,7 @@ class DocumentReaderTest {
         assertThat(DocumentReader.read(json, "x.json").orThrow()).isEqualTo(read(yaml));
     }
 
-    private static GatewayDocument read(String text) {
+    private static GatewayConfig read(String text) {
         return DocumentReader.read(text, "test.yaml").orThrow();
     }
 }

@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Route;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -56,8 +56,8 @@ class RevisionReaderTest {
             Random random = new Random(seed);
             String first = random.nextInt(3) == 0 ? json : random.nextBoolean() ? DOCUMENT : flows;
             RevisionReader reader = new RevisionReader(0);
-            GatewayDocument live =
-                    reader.read(first, "t.yaml", GatewayDocument.EMPTY).orThrow();
+            GatewayConfig live =
+                    reader.read(first, "t.yaml", GatewayConfig.EMPTY).orThrow();
             String text = first;
             for (int i = 0; i < 3; i++) {
                 String next = edited(text, random);
@@ -94,14 +94,13 @@ class RevisionReaderTest {
     @Test
     void whatStandsInBothTextsIsNotReadAgain() {
         RevisionReader reader = new RevisionReader(0);
-        GatewayDocument first =
-                reader.read(DOCUMENT, "t.yaml", GatewayDocument.EMPTY).orThrow();
+        GatewayConfig first =
+                reader.read(DOCUMENT, "t.yaml", GatewayConfig.EMPTY).orThrow();
         String changed = DOCUMENT.replace("/p6/", "/p6-moved/");
-        GatewayDocument second =
-                reader.read(changed, "t.yaml", GatewayDocument.EMPTY).orThrow();
+        GatewayConfig second =
+                reader.read(changed, "t.yaml", GatewayConfig.EMPTY).orThrow();
         String again = changed.replace("/p1/", "/p1-moved/");
-        GatewayDocument third =
-                reader.read(again, "t.yaml", GatewayDocument.EMPTY).orThrow();
+        GatewayConfig third = reader.read(again, "t.yaml", GatewayConfig.EMPTY).orThrow();
 
         assertThat(shared(first, second)).containsExactly(0, 1, 2, 3, 4, 5, 8, 9, 10);
         assertThat(shared(second, third)).containsExactly(0, 3, 4, 5, 6, 7, 8, 9, 10);
@@ -109,7 +108,7 @@ class RevisionReaderTest {
     }
 
     /** Which routes are the very objects of the earlier document. */
-    private static IntStream shared(GatewayDocument before, GatewayDocument after) {
+    private static IntStream shared(GatewayConfig before, GatewayConfig after) {
         Set<Route> known = Collections.newSetFromMap(new IdentityHashMap<>());
         known.addAll(before.routes());
         return IntStream.range(0, after.routes().size())
@@ -119,10 +118,10 @@ class RevisionReaderTest {
     @Test
     void aNameThatIsThereAlreadyIsFoundWithBothItsLines() {
         RevisionReader reader = new RevisionReader(0);
-        reader.read(DOCUMENT, "t.yaml", GatewayDocument.EMPTY).orThrow();
+        reader.read(DOCUMENT, "t.yaml", GatewayConfig.EMPTY).orThrow();
         String twice = DOCUMENT.replace("name: r9 ", "name: r1 ");
 
-        assertThat(reader.read(twice, "t.yaml", GatewayDocument.EMPTY).mistakes())
+        assertThat(reader.read(twice, "t.yaml", GatewayConfig.EMPTY).mistakes())
                 .isEqualTo(DocumentReader.read(twice, "t.yaml").mistakes())
                 .isNotEmpty();
     }

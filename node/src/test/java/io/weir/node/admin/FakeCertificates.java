@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.testkit.TestCa;
@@ -81,7 +81,7 @@ final class FakeCertificates implements CertificateDesk {
     }
 
     @Override
-    public List<String> warnings(GatewayDocument document) {
+    public List<String> warnings(GatewayConfig document) {
         return warnings;
     }
 }

@@ -2,7 +2,7 @@ package io.weir.node.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.parse.DocumentReader;
@@ -75,7 +75,7 @@ class FilterOrderTest {
 
     @Test
     void aRouteWithEveryPolicy() {
-        GatewayDocument read = read(EVERY_POLICY);
+        GatewayConfig read = read(EVERY_POLICY);
         assertThat(read.policies())
                 .extracting(PolicyKind::of)
                 .as("every kind is in the configuration above")
@@ -91,7 +91,7 @@ class FilterOrderTest {
                 first.rewrite(),
                 first.request(),
                 first.response());
-        GatewayDocument document = new GatewayDocument(
+        GatewayConfig document = new GatewayConfig(
                 read.listeners(),
                 read.upstreams(),
                 read.policies(),
@@ -123,11 +123,11 @@ class FilterOrderTest {
                         + " RewriteFilter");
     }
 
-    private static GatewayDocument read(String text) {
+    private static GatewayConfig read(String text) {
         return DocumentReader.read(text, "test.yaml").orThrow();
     }
 
-    private static String filters(GatewayDocument document, String head) {
+    private static String filters(GatewayConfig document, String head) {
         SnapshotCompiler compiler = new SnapshotCompiler(FakePorts.compiler(
                 new EndpointStatuses(), FakePorts.NO_LIMITS, host -> InetAddress.getLoopbackAddress()));
         return Arrays.stream(Objects.requireNonNull(

@@ -2,7 +2,7 @@ package io.weir.node.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
@@ -125,7 +125,7 @@ final class SnapshotCompilerTest {
 
     @Test
     void statusesSurviveRevisionsAndNamesThatAreUnknownAreLeftUnresolved() {
-        GatewayDocument document = read(
+        GatewayConfig document = read(
                 """
                 weir: 1
                 upstreams:
@@ -196,7 +196,7 @@ final class SnapshotCompilerTest {
         return compiler.compile(3, "hash", read(Files.readString(file)));
     }
 
-    private static GatewayDocument read(String text) {
+    private static GatewayConfig read(String text) {
         return DocumentReader.read(text, "test.yaml").orThrow();
     }
 

@@ -1,6 +1,6 @@
 package io.weir.policy.api;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.Check;
 import io.weir.config.parse.PolicyKind;
@@ -24,7 +24,7 @@ public interface PolicyModule extends PolicyKind.Provider {
     void addFilters(Filters filters, Gateway gateway);
 
     /** For {@code weir check}: examines the files that a valid configuration refers to. */
-    default Check.Findings checkFiles(GatewayDocument configuration, DocumentFiles files) {
+    default Check.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
         return new Check.Findings(List.of(), List.of());
     }
 
@@ -47,7 +47,7 @@ public interface PolicyModule extends PolicyKind.Provider {
 
     /** The services of the gateway. */
     interface Gateway {
-        GatewayDocument configuration();
+        GatewayConfig configuration();
 
         DocumentFiles files();
 

@@ -1,7 +1,7 @@
 package io.weir.node.control.acme;
 
 import io.weir.config.model.Certificate;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.acme.OrderRun.Outcome;
 import io.weir.node.control.acme.Orderer.OrderPorts;
 import io.weir.node.control.certificates.CertificateRegister.Orders;
@@ -61,7 +61,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
             InstantSource clock) {}
 
     /** @param live the live configuration */
-    public static AcmeOrders start(ActorSystem<?> system, Ports ports, Supplier<GatewayDocument> live) {
+    public static AcmeOrders start(ActorSystem<?> system, Ports ports, Supplier<GatewayConfig> live) {
         AcmeOrders orders = new AcmeOrders(ports);
         OrderPorts work = new OrderPorts(live, ports.certificates, orders.run, ports.clock, orders::count);
         ClusterSingleton.get(system).init(SingletonActor.of(Orderer.create(work), "weir-acme"));

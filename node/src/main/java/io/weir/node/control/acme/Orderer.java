@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.acme.OrderRun.Outcome;
 import io.weir.node.state.Certificates;
 import java.time.Duration;
@@ -180,7 +180,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
      * @param ended receives the outcome of each attempt
      */
     record OrderPorts(
-            Supplier<GatewayDocument> live,
+            Supplier<GatewayConfig> live,
             Certificates certificates,
             OrderRun run,
             InstantSource clock,

@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
@@ -183,7 +183,7 @@ public final class CertificateRegister implements CertificateDesk {
     }
 
     @Override
-    public List<String> warnings(GatewayDocument document) {
+    public List<String> warnings(GatewayConfig document) {
         Map<String, CertificateNames> names = new HashMap<>();
         for (Certificate one : document.certificates()) {
             CertificateMaterial material = certificates.current(one.name());

@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.certificates.Assembly.OcspResponse;
 import io.weir.node.control.certificates.Board.Shelf;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
@@ -110,7 +110,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
      * @param decided see {@link io.weir.node.state.Stager#stage}
      * @throws StagingException naming the first unusable certificate and the cause
      */
-    public Staged stage(GatewayDocument document, boolean decided) {
+    public Staged stage(GatewayConfig document, boolean decided) {
         Map<String, Held> loaded = new LinkedHashMap<>();
         Optional<String> failure = Optional.empty();
         for (Certificate certificate : document.certificates()) {

@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
@@ -180,7 +180,7 @@ final class AgentWork {
     }
 
     private CompletionStage<Held> stage(ConfigMark mark, String text, boolean decided) {
-        GatewayDocument document = read(mark, text);
+        GatewayConfig document = read(mark, text);
         MemoryNeed need = MemoryNeed.of(document, text.length());
         need.refusal(liveNeed, heapBytes).ifPresent(reason -> {
             throw new StagingException(reason);
@@ -189,7 +189,7 @@ final class AgentWork {
                 .thenApply(staged -> new Held(mark, new Configuration(text, document), need, staged));
     }
 
-    private GatewayDocument read(ConfigMark mark, String text) {
+    private GatewayConfig read(ConfigMark mark, String text) {
         try {
             return board.proposed(mark.hash())
                     .orElseGet(() -> read(text, "revision " + mark.number()).orThrow());
@@ -251,7 +251,7 @@ final class AgentWork {
         private AppliedLog() {}
 
         /** @param before the previous live revision; none after startup, when the changes are unknown */
-        static String line(ConfigDesk.Live before, ConfigMark mark, GatewayDocument document) {
+        static String line(ConfigDesk.Live before, ConfigMark mark, GatewayConfig document) {
             String applied = "revision " + mark.number() + " is live (by " + mark.author() + ")";
             if (before.revision() == 0) {
                 return applied;

@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentText;
 import io.weir.config.parse.ParseResult;
@@ -164,7 +164,7 @@ public final class ConfigControl implements ConfigDesk {
 
     private CompletionStage<Outcome> put(
             Configuration configuration, long ifMatch, boolean dryRun, boolean initial, String author) {
-        GatewayDocument document = configuration.document();
+        GatewayConfig document = configuration.document();
         return CompletableFuture.supplyAsync(() -> text(configuration), blocking)
                 .thenCompose(text -> {
                     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -198,7 +198,7 @@ public final class ConfigControl implements ConfigDesk {
     }
 
     /** The timeout grows with size, because nodes must parse, compile and store the configuration. */
-    private static Duration patience(String text, GatewayDocument document) {
+    private static Duration patience(String text, GatewayConfig document) {
         return PATIENCE.plus(PATIENCE_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
                 .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
                         document.certificates().size()));
@@ -250,7 +250,7 @@ public final class ConfigControl implements ConfigDesk {
         return decided.whenComplete((done, error) -> repeating.cancel());
     }
 
-    private static Outcome outcome(Decided decided, String hash, Live before, GatewayDocument document) {
+    private static Outcome outcome(Decided decided, String hash, Live before, GatewayConfig document) {
         return switch (decided.verdict()) {
             case ACCEPTED ->
                 new Outcome.Accepted(decided.revision(), hash, changes(decided, before.document(), document));
@@ -263,7 +263,7 @@ public final class ConfigControl implements ConfigDesk {
         };
     }
 
-    private static List<String> changes(Decided decided, GatewayDocument before, GatewayDocument after) {
+    private static List<String> changes(Decided decided, GatewayConfig before, GatewayConfig after) {
         return decided.revision() == decided.base()
                 ? List.of()
                 : ConfigDiff.between(before, after).stream()

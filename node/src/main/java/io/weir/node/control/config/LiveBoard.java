@@ -1,6 +1,6 @@
 package io.weir.node.control.config;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.node.state.ConfigDesk;
 import java.util.Map;
@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LiveBoard {
     private volatile ConfigDesk.Live live = new ConfigDesk.Live(0, "", Configuration.EMPTY);
     private final Map<Long, String> hashes = new ConcurrentHashMap<>();
-    private final Map<String, GatewayDocument> proposed = new ConcurrentHashMap<>();
+    private final Map<String, GatewayConfig> proposed = new ConcurrentHashMap<>();
     private volatile boolean caughtUp;
     private volatile boolean awaitsInitial;
     private volatile String failure = "";
@@ -32,7 +32,7 @@ final class LiveBoard {
     }
 
     /** Caches a local proposal, so that staging it here needs no second parse. */
-    void propose(String hash, GatewayDocument document) {
+    void propose(String hash, GatewayConfig document) {
         proposed.put(hash, document);
     }
 
@@ -40,7 +40,7 @@ final class LiveBoard {
         proposed.remove(hash);
     }
 
-    Optional<GatewayDocument> proposed(String hash) {
+    Optional<GatewayConfig> proposed(String hash) {
         return Optional.ofNullable(proposed.get(hash));
     }
 

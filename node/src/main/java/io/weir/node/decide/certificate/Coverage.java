@@ -3,7 +3,7 @@ package io.weir.node.decide.certificate;
 import io.weir.config.model.Api;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Challenge;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.model.Route;
@@ -25,7 +25,7 @@ public final class Coverage {
      *
      * @param names the hosts of each available certificate, by its name
      */
-    public static List<String> uncovered(GatewayDocument document, Map<String, CertificateNames> names) {
+    public static List<String> uncovered(GatewayConfig document, Map<String, CertificateNames> names) {
         List<String> lines = new ArrayList<>();
         for (Listener listener : document.listeners()) {
             listener.tls()
@@ -36,7 +36,7 @@ public final class Coverage {
     }
 
     private static void check(
-            GatewayDocument document,
+            GatewayConfig document,
             Listener listener,
             ListenerTls tls,
             Map<String, CertificateNames> names,
@@ -58,7 +58,7 @@ public final class Coverage {
         }
     }
 
-    private static Set<String> hosts(GatewayDocument document, String listener) {
+    private static Set<String> hosts(GatewayConfig document, String listener) {
         Set<String> hosts = new TreeSet<>();
         for (Api api : document.apis()) {
             hosts.addAll(api.hosts());
@@ -84,7 +84,7 @@ public final class Coverage {
         private Provability() {}
 
         /** One warning per certificate whose challenge no listener can serve directly. */
-        public static List<String> doubts(GatewayDocument document) {
+        public static List<String> doubts(GatewayConfig document) {
             boolean plain = document.listeners().stream()
                     .anyMatch(one -> one.tls().isEmpty() && one.tcp().isEmpty());
             boolean secure =

@@ -59,7 +59,7 @@ public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
          * The guards of a route.
          *
          * @param policies the route's
-         * @param deniesWithoutRule see {@link io.weir.config.model.GatewayDocument.Defaults}
+         * @param deniesWithoutRule see {@link io.weir.config.model.GatewayConfig.Defaults}
          */
         public static Set<String> of(Collection<Policy> policies, boolean deniesWithoutRule) {
             Set<String> guards = new HashSet<>();

@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.IdentityTemplate.Part;
 import io.weir.config.model.Policy;
@@ -27,7 +27,7 @@ public final class IdentityFields {
     private IdentityFields() {}
 
     /** All identity headers; empty if no policy authenticates. */
-    public static FieldName[] of(GatewayDocument document) {
+    public static FieldName[] of(GatewayConfig document) {
         List<String> names = new ArrayList<>();
         for (Policy policy : document.policies()) {
             if (policy instanceof Policy.Authenticate authenticate) {

@@ -2,7 +2,7 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Credential;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.policy.api.Filter;
@@ -88,7 +88,7 @@ public final class WithholdFilter implements Filter {
         private final Set<String> all = new LinkedHashSet<>();
         private final Set<String> authenticate = new LinkedHashSet<>();
 
-        public HostCredentials(GatewayDocument document) {
+        public HostCredentials(GatewayConfig document) {
             for (Policy policy : document.policies()) {
                 if (policy instanceof Policy.Authenticate) {
                     authenticate.add(policy.name());

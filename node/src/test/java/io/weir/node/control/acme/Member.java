@@ -1,6 +1,6 @@
 package io.weir.node.control.acme;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import io.weir.node.control.certificates.CertificateRegister;
 import io.weir.node.control.certificates.ClusterChallenges;
@@ -31,7 +31,7 @@ record Member(
         AcmeOrders orders,
         CertificateRegister register,
         LocalSecrets secrets,
-        AtomicReference<GatewayDocument> live)
+        AtomicReference<GatewayConfig> live)
         implements AutoCloseable {
     static Member start(ActorSystem<?> system, Path folder, InstantSource clock) {
         Vault vault = ClusterVault.start(system, Secret.of(1));
@@ -39,7 +39,7 @@ record Member(
         ClusterChallenges challenges = ClusterChallenges.start(system, Secret.of(1), clock);
         LocalSecrets secrets = new LocalSecrets(folder, Map.of("MAC", Pebble.MAC + "\n"));
         NodeCertificates certificates = NodeCertificates.start(secrets, kept, challenges, clock);
-        AtomicReference<GatewayDocument> live = new AtomicReference<>(GatewayDocument.EMPTY);
+        AtomicReference<GatewayConfig> live = new AtomicReference<>(GatewayConfig.EMPTY);
         AcmeOrders orders = AcmeOrders.start(
                 system, new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, clock), live::get);
         return new Member(

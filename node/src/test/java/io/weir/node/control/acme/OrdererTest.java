@@ -1,6 +1,6 @@
 package io.weir.node.control.acme;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import io.weir.node.control.acme.OrderRun.Outcome;
 import io.weir.node.control.acme.Orderer.OrderCommand;
@@ -34,7 +34,7 @@ final class OrdererTest {
             server.twist((path, usual) ->
                     path.equals("/order") ? Reply.problem(429, "rateLimited", "\"wait\"", Map.of()) : usual);
             String acme = "acme: { hosts: [shop.test], directory: \"" + server.directory() + "\" }";
-            GatewayDocument document = DocumentReader.read(
+            GatewayConfig document = DocumentReader.read(
                             "weir: 1\ncertificates: [{ name: shop, " + acme + " }, { name: broken, " + acme + " }]\n",
                             "test.yaml")
                     .orThrow();
@@ -49,7 +49,7 @@ final class OrdererTest {
         }
     }
 
-    private OrderPorts ports(GatewayDocument document) {
+    private OrderPorts ports(GatewayConfig document) {
         LocalSecrets secrets = new LocalSecrets(Path.of(""), Map.of());
         AcmeClient client = new AcmeClient(
                 new Accounts(vault, secrets),

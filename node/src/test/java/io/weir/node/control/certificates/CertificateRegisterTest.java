@@ -3,7 +3,7 @@ package io.weir.node.control.certificates;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import io.weir.node.control.secret.ClusterVault;
 import io.weir.node.control.secret.LocalSecrets;
@@ -66,7 +66,7 @@ final class CertificateRegisterTest {
         }
     }
 
-    private static GatewayDocument document(String... certificates) {
+    private static GatewayConfig document(String... certificates) {
         return DocumentReader.read("weir: 1\ncertificates: [" + String.join(", ", certificates) + "]\n", "test.yaml")
                 .orThrow();
     }
@@ -76,7 +76,7 @@ final class CertificateRegisterTest {
         TestCertificate made = CA.leaf("a.test").issue();
         Files.writeString(folder.resolve("site.pem"), made.chainPem());
         Files.writeString(folder.resolve("good.pem"), made.chainPem() + made.keyPem());
-        GatewayDocument document = document(
+        GatewayConfig document = document(
                 "{ name: site, chain: 'file:site.pem', key: 'file:site.key' }",
                 "{ name: good, chain: 'file:good.pem', key: 'file:good.pem' }");
         try (InProcessCluster cluster = InProcessCluster.of(1, folder.resolve("cluster"))) {
@@ -100,7 +100,7 @@ final class CertificateRegisterTest {
     void anUploadIsInUseOnEveryNodeAndStaysSo() throws Exception {
         TestCertificate first = CA.leaf("a.test").issue();
         TestCertificate second = CA.leaf("a.test").issue();
-        GatewayDocument document = document("{ name: up, uploaded: true }");
+        GatewayConfig document = document("{ name: up, uploaded: true }");
         try (InProcessCluster cluster = InProcessCluster.of(2, folder)) {
             Node a = Node.start(cluster.system(0), folder, Secret.of(1));
             Node b = Node.start(cluster.system(1), folder, Secret.of(1));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.secret.LocalSecrets;
@@ -62,16 +62,16 @@ final class NodeCertificatesTest {
         certificates.close();
     }
 
-    private static GatewayDocument document(String... certificates) {
+    private static GatewayConfig document(String... certificates) {
         String text = "weir: 1\ncertificates: [" + String.join(", ", certificates) + "]\n";
         return DocumentReader.read(text, "test.yaml").orThrow();
     }
 
-    private static GatewayDocument files(String name, String file) {
+    private static GatewayConfig files(String name, String file) {
         return document("{ name: " + name + ", chain: \"file:" + file + ".pem\", key: \"file:" + file + ".key\" }");
     }
 
-    private void activate(GatewayDocument document) {
+    private void activate(GatewayConfig document) {
         certificates.stage(document, false).activate();
     }
 
@@ -103,7 +103,7 @@ final class NodeCertificatesTest {
     void aRevisionWhoseCertificateCannotBeReadIsRefusedByName() throws IOException {
         Files.createDirectory(folder.resolve("folder.pem"));
         issue().write(folder, "a");
-        record Case(GatewayDocument document, String reason) {}
+        record Case(GatewayConfig document, String reason) {}
         for (Case one : List.of(
                 new Case(files("x", "nowhere"), "certificate x: " + folder.resolve("nowhere.pem") + " does not exist"),
                 new Case(
@@ -214,7 +214,7 @@ final class NodeCertificatesTest {
 
     @Test
     void whatIsUploadedIsThereForTheDocumentAndIsReplaced() throws UnusableCertificate {
-        GatewayDocument document = document("{ name: up, uploaded: true }");
+        GatewayConfig document = document("{ name: up, uploaded: true }");
         StagingException refused = assertThrows(StagingException.class, () -> certificates.stage(document, false));
         assertEquals("certificate up: it was not uploaded (PUT /v1/certificates/up first)", refused.getMessage());
         TestCertificate first = CA.leaf("a.test").issue();
@@ -241,7 +241,7 @@ final class NodeCertificatesTest {
         assertEquals("has more than 46080 bytes", refused.reason());
     }
 
-    private static GatewayDocument ordered(String more) {
+    private static GatewayConfig ordered(String more) {
         return document("{ name: shop, acme: { directory: \"https://acme.test/dir\", hosts: [a.test]" + more + " } }");
     }
 
@@ -292,7 +292,7 @@ final class NodeCertificatesTest {
     void whatHasExpiredIsRefusedInACandidateOnly() throws UnusableCertificate {
         TestCertificate made = issue().write(folder, "a");
         upload("up", made);
-        GatewayDocument document =
+        GatewayConfig document =
                 document("{ name: a, chain: \"file:a.pem\", key: \"file:a.key\" }", "{ name: up, uploaded: true }");
         ahead = Duration.ofDays(91);
         StagingException refused = assertThrows(StagingException.class, () -> certificates.stage(document, false));

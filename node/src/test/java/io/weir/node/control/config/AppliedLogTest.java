@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentReader;
 import io.weir.node.control.config.AgentWork.AppliedLog;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class AppliedLogTest {
     private static final ConfigMark MARK = new ConfigMark(129, "b", 128, "a", 0, "ann");
 
-    private static GatewayDocument routes(int count) {
+    private static GatewayConfig routes(int count) {
         String routes = IntStream.range(0, count)
                 .mapToObj(i -> "{name: r" + i + ", match: {path: /" + i + "}, respond: {body: x}}")
                 .collect(Collectors.joining(","));
@@ -23,7 +23,7 @@ class AppliedLogTest {
                 .orThrow();
     }
 
-    private static String line(long before, GatewayDocument from, GatewayDocument to) {
+    private static String line(long before, GatewayConfig from, GatewayConfig to) {
         return AppliedLog.line(new ConfigDesk.Live(before, "a", new Configuration("", from)), MARK, to);
     }
 
@@ -40,6 +40,6 @@ class AppliedLogTest {
 
     @Test
     void afterAStartNothingIsNews() {
-        assertThat(line(0, GatewayDocument.EMPTY, routes(9))).isEqualTo("revision 129 is live (by ann)");
+        assertThat(line(0, GatewayConfig.EMPTY, routes(9))).isEqualTo("revision 129 is live (by ann)");
     }
 }

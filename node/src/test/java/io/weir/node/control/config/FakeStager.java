@@ -1,6 +1,6 @@
 package io.weir.node.control.config;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.node.state.Stager;
 import io.weir.policy.api.StagingException;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +15,7 @@ final class FakeStager implements Stager {
     final AtomicInteger discarded = new AtomicInteger();
 
     @Override
-    public CompletionStage<Staged> stage(
-            long revision, String documentHash, GatewayDocument document, boolean decided) {
+    public CompletionStage<Staged> stage(long revision, String documentHash, GatewayConfig document, boolean decided) {
         if (!refusal.isEmpty()) {
             return CompletableFuture.failedStage(new StagingException(refusal));
         }

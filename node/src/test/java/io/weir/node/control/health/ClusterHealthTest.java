@@ -3,7 +3,7 @@ package io.weir.node.control.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Endpoint;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.Balance;
@@ -236,7 +236,7 @@ class ClusterHealthTest {
             return new Snapshot(
                     1,
                     "",
-                    GatewayDocument.EMPTY,
+                    GatewayConfig.EMPTY,
                     List.of(),
                     Routing.NONE,
                     Map.of(

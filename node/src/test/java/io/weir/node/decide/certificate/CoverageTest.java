@@ -2,7 +2,7 @@ package io.weir.node.decide.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.DocumentReader;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ final class CoverageTest {
         assertThat(EXACT.covers(host) || WILD.covers(host)).as(why).isEqualTo(covered);
     }
 
-    private static GatewayDocument document(String tls) {
+    private static GatewayConfig document(String tls) {
         return DocumentReader.read(
                         """
                         weir: 1

@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.config.model.Api;
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Match;
@@ -17,7 +17,7 @@ final class CachedPaths {
     private final Set<String> policies = new HashSet<>();
     private final NavigableSet<String> prefixes = new TreeSet<>();
 
-    CachedPaths(GatewayDocument document) {
+    CachedPaths(GatewayConfig document) {
         for (Policy policy : document.policies()) {
             if (policy instanceof CachePolicy) {
                 policies.add(policy.name());

@@ -1,6 +1,6 @@
 package io.weir.policy.validate;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Check;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
@@ -31,7 +31,7 @@ public final class ValidateModule implements PolicyModule {
     }
 
     @Override
-    public Check.Findings checkFiles(GatewayDocument configuration, DocumentFiles files) {
+    public Check.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
         return ContractFiles.of(configuration, files);
     }
 }

@@ -1,6 +1,6 @@
 package io.weir.policy.validate;
 
-import io.weir.config.model.GatewayDocument;
+import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.JsonSource;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.Check;
@@ -68,7 +68,7 @@ public final class ValidationFilters {
         private ContractFiles() {}
 
         /** Requires a valid configuration. Blocks. */
-        public static Check.Findings of(GatewayDocument document, DocumentFiles files) {
+        public static Check.Findings of(GatewayConfig document, DocumentFiles files) {
             List<String> mistakes = new ArrayList<>();
             List<String> warnings = new ArrayList<>();
             for (Policy policy : document.policies()) {

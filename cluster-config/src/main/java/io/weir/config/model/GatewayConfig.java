@@ -3,7 +3,7 @@ package io.weir.config.model;
 import java.util.List;
 
 /** The whole gateway configuration. Resources refer to each other by name; names are unique per list. */
-public record GatewayDocument(
+public record GatewayConfig(
         List<Listener> listeners,
         List<Upstream> upstreams,
         List<Policy> policies,
@@ -12,10 +12,10 @@ public record GatewayDocument(
         List<Consumer> consumers,
         List<Certificate> certificates,
         Defaults defaults) {
-    public static final GatewayDocument EMPTY = new GatewayDocument(
+    public static final GatewayConfig EMPTY = new GatewayConfig(
             List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Defaults.NONE);
 
-    public GatewayDocument {
+    public GatewayConfig {
         listeners = List.copyOf(listeners);
         upstreams = List.copyOf(upstreams);
         policies = List.copyOf(policies);
