@@ -3,7 +3,7 @@ package io.weir.config.change;
 import io.weir.config.model.Api;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Consumer;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
@@ -77,7 +77,7 @@ public final class ConfigDiff {
         /** {@code "route canary: changed"}. */
         @Override
         public String toString() {
-            return EnumWords.of(kind) + " " + name + ": " + EnumWords.of(what);
+            return EnumNames.of(kind) + " " + name + ": " + EnumNames.of(what);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.weir.config.formation;
 
 import com.typesafe.config.Config;
 import io.weir.config.formation.NodeSettingsReader.AdminSettings;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import java.net.URI;
 import java.nio.file.Path;
@@ -234,7 +234,7 @@ public record NodeSettings(
 
         static Optional<IsolationMode> of(String text) {
             return Arrays.stream(values())
-                    .filter(each -> EnumWords.of(each).equals(text))
+                    .filter(each -> EnumNames.of(each).equals(text))
                     .findFirst();
         }
     }

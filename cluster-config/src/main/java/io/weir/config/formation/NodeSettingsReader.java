@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Quantities;
 import io.weir.config.parse.WebAddresses;
@@ -149,7 +149,7 @@ public final class NodeSettingsReader {
                 problems.add(KEY + ": is not complete (expected certificate, key and trust)");
             } else if (profile != Profile.LOCAL && !allowPlaintext) {
                 problems.add(KEY + ": is missing (the profile "
-                        + EnumWords.of(profile)
+                        + EnumNames.of(profile)
                         + " expects certificate, key and trust; weir cert local --node NAME creates them for testing, and "
                         + KEY + ".allow-plaintext = true disables TLS, for isolated networks only)");
             }

@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.Suggestion;
 import java.io.IOException;
@@ -53,7 +53,7 @@ final class SettingLayers {
 
     /** Adds the profile and then the defaults as fallbacks. */
     static Config complete(Config said, Profile profile) {
-        String name = "profile-" + EnumWords.of(profile) + ".conf";
+        String name = "profile-" + EnumNames.of(profile) + ".conf";
         return said.withFallback(resource(name))
                 .withFallback(resource("defaults.conf"))
                 .resolve();

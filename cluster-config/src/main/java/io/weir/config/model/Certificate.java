@@ -54,7 +54,7 @@ public record Certificate(String name, Source source) {
 
         /** The name in the configuration and in ACME. */
         public String word() {
-            return EnumWords.of(this);
+            return EnumNames.of(this);
         }
     }
 
@@ -67,7 +67,7 @@ public record Certificate(String name, Source source) {
 
         /** The name in the configuration. */
         public String word() {
-            return EnumWords.of(this);
+            return EnumNames.of(this);
         }
     }
 

@@ -16,7 +16,7 @@ public enum SignatureAlgorithm {
     /** Only for {@code hmac}; not in the RFC 9421 registry. */
     HMAC_SHA512;
 
-    private final String word = EnumWords.of(this).replace("v1-5", "v1_5");
+    private final String word = EnumNames.of(this).replace("v1-5", "v1_5");
 
     /** The name in configurations and requests, e.g. {@code rsa-pss-sha512}. */
     public String word() {

@@ -5,7 +5,7 @@ import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.Form;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.AdaptationRule.Word;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.parse.Place.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -294,6 +294,6 @@ final class AdaptationRuleReader {
     }
 
     private static Optional<Form> form(String text) {
-        return Terms.oneOf(Form.values(), EnumWords::of, text).filter(form -> form != Form.AS_IS);
+        return Terms.oneOf(Form.values(), EnumNames::of, text).filter(form -> form != Form.AS_IS);
     }
 }

@@ -4,7 +4,7 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.Hmac;
 import io.weir.config.model.Credential.Replay;
 import io.weir.config.model.Credential.Signature;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.config.parse.Reading.Names;
@@ -70,7 +70,7 @@ final class CredentialReader {
     }
 
     private static Optional<Credential.By> by(String text) {
-        return Terms.oneOf(Credential.By.values(), EnumWords::of, text);
+        return Terms.oneOf(Credential.By.values(), EnumNames::of, text);
     }
 
     private static Optional<Credential> basic(Fields fields) {

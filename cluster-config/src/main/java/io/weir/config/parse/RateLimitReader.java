@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import java.util.LinkedHashMap;
@@ -63,6 +63,6 @@ final class RateLimitReader {
     }
 
     private static Optional<Policy.WhenOwnerLost> whenLost(String text) {
-        return Terms.oneOf(Policy.WhenOwnerLost.values(), EnumWords::of, text.equals("allow") ? "admit" : text);
+        return Terms.oneOf(Policy.WhenOwnerLost.values(), EnumNames::of, text.equals("allow") ? "admit" : text);
     }
 }

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.parse.Place.Path;
 import io.weir.config.parse.Place.Position;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ record Reading(Mistakes mistakes, Names names, CrossChecks checks, Observer obse
             CERTIFICATE;
 
             String word() {
-                return EnumWords.of(this);
+                return EnumNames.of(this);
             }
         }
 

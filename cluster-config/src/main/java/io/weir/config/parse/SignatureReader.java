@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.Replay;
 import io.weir.config.model.Credential.Signature;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.SignatureAlgorithm;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +92,7 @@ final class SignatureReader {
     }
 
     static Optional<Replay> replay(String text, List<Replay> possible) {
-        return possible.stream().filter(one -> EnumWords.of(one).equals(text)).findFirst();
+        return possible.stream().filter(one -> EnumNames.of(one).equals(text)).findFirst();
     }
 
     static Optional<Integer> body(String text) {

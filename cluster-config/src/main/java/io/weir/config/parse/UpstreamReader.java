@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Endpoint;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.PathHandling;
 import io.weir.config.model.PathHandling.Aspect;
@@ -206,13 +206,13 @@ final class UpstreamReader {
     /** Parses a code such as {@code grpc-unavailable}. */
     private static Optional<GrpcCode> code(String text) {
         return text.startsWith(GRPC)
-                ? Terms.oneOf(GrpcCode.values(), EnumWords::of, text.substring(GRPC.length()))
+                ? Terms.oneOf(GrpcCode.values(), EnumNames::of, text.substring(GRPC.length()))
                         .filter(code -> code != GrpcCode.OK)
                 : Optional.empty();
     }
 
     private static Optional<Retry.Condition> condition(String text) {
-        return Terms.oneOf(Retry.Condition.values(), EnumWords::of, text);
+        return Terms.oneOf(Retry.Condition.values(), EnumNames::of, text);
     }
 
     /** Reads {@code protocol} of an upstream. */
@@ -321,7 +321,7 @@ final class UpstreamReader {
                         Map<Aspect, Boolean> distinct = new EnumMap<>(Aspect.class);
                         for (Aspect aspect : Aspect.values()) {
                             Words words = Words.of(aspect);
-                            fields.value(EnumWords.of(aspect), words::parse, words.same() + " or " + words.distinct())
+                            fields.value(EnumNames.of(aspect), words::parse, words.same() + " or " + words.distinct())
                                     .ifPresent(value -> distinct.put(aspect, value));
                         }
                         fields.end();
@@ -354,7 +354,7 @@ final class UpstreamReader {
 
         static Optional<ProxyProtocol> sends(Fields upstream, Health health) {
             Optional<ProxyProtocol> version =
-                    upstream.value(FIELD, text -> Terms.oneOf(ProxyProtocol.values(), EnumWords::of, text), "v1 or v2");
+                    upstream.value(FIELD, text -> Terms.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1 or v2");
             boolean asks = health.active()
                     .filter(active -> !(active.probe() instanceof Health.Probe.Tcp))
                     .isPresent();

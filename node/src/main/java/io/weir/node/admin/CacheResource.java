@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.node.state.PurgeDesk;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
@@ -80,7 +80,7 @@ final class CacheResource {
                     "Too many purges",
                     "There were " + MAX + " within ten minutes. Purge by prefix or tag, or everything.");
         }
-        String kind = EnumWords.of(purge.kind());
+        String kind = EnumNames.of(purge.kind());
         call.attempt().changed(List.of("cache: purged " + (kind + " " + purge.value()).strip()));
         return desk.purge(purge).thenApply(CacheResource::answer);
     }

@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ConfigurationSchema;
@@ -105,7 +105,7 @@ final class ConfigResource {
                                 .map(one -> new RevisionsReport.Revision(
                                         one.id(),
                                         one.number(),
-                                        EnumWords.of(one.state()),
+                                        EnumNames.of(one.state()),
                                         Instant.ofEpochMilli(one.atMillis()).toString(),
                                         one.author()))
                                 .toList())));

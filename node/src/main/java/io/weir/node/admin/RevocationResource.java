@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.node.state.RevocationDesk;
 import io.weir.node.state.RevocationDesk.Revocation;
 import io.weir.node.state.Revocations.Kind;
@@ -27,7 +27,7 @@ final class RevocationResource {
     private static final int USUALLY_LISTED = 100;
     private static final int MAX_VALUE_LENGTH = 256;
     private static final String KINDS =
-            Arrays.stream(Kind.values()).map(EnumWords::of).collect(Collectors.joining(", "));
+            Arrays.stream(Kind.values()).map(EnumNames::of).collect(Collectors.joining(", "));
 
     private final ActorSystem<?> system;
     private final RevocationDesk desk;
@@ -63,7 +63,7 @@ final class RevocationResource {
                         "There are " + MAX
                                 + ". Remove those that are not needed, or rotate the signing key of the tokens.");
             }
-            call.attempt().changed(List.of("revocation of " + EnumWords.of(kind) + " " + value + ": added"));
+            call.attempt().changed(List.of("revocation of " + EnumNames.of(kind) + " " + value + ": added"));
             return desk.revoke(kind, value, expires, call.caller().name())
                     .thenApply(spread -> answer(desk.idOf(kind, value), spread));
         });
@@ -91,7 +91,7 @@ final class RevocationResource {
 
     private static Kind kind(String word) {
         for (Kind kind : Kind.values()) {
-            if (EnumWords.of(kind).equals(word)) {
+            if (EnumNames.of(kind).equals(word)) {
                 return kind;
             }
         }
@@ -100,7 +100,7 @@ final class RevocationResource {
 
     private static String value(Kind kind, JsonBody body) {
         String expected =
-                kind == Kind.API_KEY ? "the SHA-256 of the key in hex" : "the identifier of the " + EnumWords.of(kind);
+                kind == Kind.API_KEY ? "the SHA-256 of the key in hex" : "the identifier of the " + EnumNames.of(kind);
         String value = body.text("value", MAX_VALUE_LENGTH, expected);
         if (kind != Kind.API_KEY) {
             return value;
@@ -119,7 +119,7 @@ final class RevocationResource {
     private static RevocationsReport.Revocation report(Revocation revocation) {
         return new RevocationsReport.Revocation(
                 revocation.id(),
-                EnumWords.of(revocation.kind()),
+                EnumNames.of(revocation.kind()),
                 revocation.value(),
                 revocation.at().toString(),
                 revocation.expires().map(Instant::toString).orElse(""),

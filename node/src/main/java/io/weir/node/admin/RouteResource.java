@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.Api;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
@@ -68,7 +68,7 @@ final class RouteResource {
     }
 
     private static String versionBy(Api.Versioning versioning) {
-        String by = EnumWords.of(versioning.by());
+        String by = EnumNames.of(versioning.by());
         return versioning.name().isEmpty() ? by : by + ":" + versioning.name();
     }
 

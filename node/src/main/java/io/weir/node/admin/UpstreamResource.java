@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.Upstream;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.state.ConfigDesk;
@@ -36,7 +36,7 @@ final class UpstreamResource {
     }
 
     private static UpstreamsReport.Upstream upstream(Upstream upstream, List<EndpointHealth> endpoints) {
-        String balance = EnumWords.of(upstream.balance().kind());
+        String balance = EnumNames.of(upstream.balance().kind());
         return new UpstreamsReport.Upstream(
                 upstream.name(),
                 balance,

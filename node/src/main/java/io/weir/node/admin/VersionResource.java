@@ -2,7 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.TrafficDesk;
 import io.weir.node.state.TrafficDesk.NodeTraffic;
@@ -117,7 +117,7 @@ final class VersionResource {
         }
 
         VersionsReport.Caller caller() {
-            return new VersionsReport.Caller(EnumWords.of(kind), name, requests(), text(seen), nodes);
+            return new VersionsReport.Caller(EnumNames.of(kind), name, requests(), text(seen), nodes);
         }
     }
 }

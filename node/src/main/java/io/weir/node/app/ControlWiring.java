@@ -2,7 +2,7 @@ package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.IsolationMode;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.config.parse.Configuration;
@@ -180,7 +180,7 @@ final class ControlWiring {
         NodeFacts facts = new NodeFacts(
                 settings.name(),
                 Version.text(),
-                EnumWords.of(settings.profile()),
+                EnumNames.of(settings.profile()),
                 dataPlane.transport(),
                 dataPlane.tls(),
                 startedNanos,

@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import java.util.Optional;
 
 /** Admin API roles. Each includes the permissions of those before it. */
@@ -19,7 +19,7 @@ public enum AdminRole {
 
     /** The external name, e.g. {@code viewer}. */
     public String word() {
-        return EnumWords.of(this);
+        return EnumNames.of(this);
     }
 
     public static Optional<AdminRole> of(String word) {

@@ -6,7 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.TcpRecord;
@@ -134,7 +134,7 @@ final class AccessLog {
         TcpLine(JsonLine line) {
             this.line = line;
             for (TcpEnd end : TcpEnd.values()) {
-                words.put(end, EnumWords.of(end));
+                words.put(end, EnumNames.of(end));
             }
         }
 

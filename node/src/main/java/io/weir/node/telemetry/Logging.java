@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 
 /** Selects the log format. Logs go to standard error. */
 public final class Logging {
@@ -21,7 +21,7 @@ public final class Logging {
         /** As on the command line: {@code text}, {@code json}. */
         @Override
         public String toString() {
-            return EnumWords.of(this);
+            return EnumNames.of(this);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.weir.node.telemetry;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.telemetry.Tally.Counts;
 import io.weir.protocol.grpc.GrpcCode;
@@ -63,7 +63,7 @@ final class Measure {
                 Kind.EVENTS,
                 null,
                 tag,
-                Arrays.stream(constants).map(EnumWords::of).toArray(String[]::new));
+                Arrays.stream(constants).map(EnumNames::of).toArray(String[]::new));
     }
 
     /** Sums a value over exchanges. */

@@ -1,6 +1,6 @@
 package io.weir.policy.api;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 
 /**
  * Why a request was denied, for the access log and metrics. Never sent to clients. See docs/policies/authenticate.md
@@ -39,7 +39,7 @@ public enum DenialReason {
     /** A rule requires a group, and the issuer omitted some groups. */
     GROUPS_LEFT_OUT;
 
-    private final String word = EnumWords.of(this);
+    private final String word = EnumNames.of(this);
 
     /** The label used in logs and metrics. */
     public String word() {

@@ -1,6 +1,6 @@
 package io.weir.node.control.traffic;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.node.control.shared.MessageParts;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.state.TrafficDesk;
@@ -68,7 +68,7 @@ public final class ClusterTraffic implements TrafficDesk {
         List<TrafficMessage.Caller> callers = own.callers().stream()
                 .map(caller -> new TrafficMessage.Caller(
                         caller.version(),
-                        EnumWords.of(caller.kind()),
+                        EnumNames.of(caller.kind()),
                         caller.name(),
                         caller.hour(),
                         caller.day(),

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.state.Freshness;
 import io.weir.protocol.http.HeadFault;
@@ -91,7 +91,7 @@ final class Problems {
         private static void errors(StringBuilder json, List<Problem.Fault> errors) {
             String before = ",\"errors\":[";
             for (Problem.Fault fault : errors) {
-                json.append(before).append("{\"").append(EnumWords.of(fault.in()));
+                json.append(before).append("{\"").append(EnumNames.of(fault.in()));
                 json.append("\":");
                 text(json, fault.place());
                 json.append(",\"detail\":");

@@ -1,7 +1,7 @@
 package io.weir.node.decide.certificate;
 
 import io.weir.config.model.Certificate.Source.Acme;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.protocol.hash.Sha256;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,7 +128,7 @@ public record OrderCourse(
 
         /** The display name. */
         public String word() {
-            return EnumWords.of(this);
+            return EnumNames.of(this);
         }
     }
 

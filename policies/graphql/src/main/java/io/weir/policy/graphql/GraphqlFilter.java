@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
@@ -202,7 +202,7 @@ public final class GraphqlFilter implements Filter {
             }
             Operation one = operations.get(0);
             String name = one.name().isEmpty() || one.name().length() > MAX_LENGTH ? "(none)" : one.name();
-            return EnumWords.of(one.kind()) + ' ' + name;
+            return EnumNames.of(one.kind()) + ' ' + name;
         }
     }
 

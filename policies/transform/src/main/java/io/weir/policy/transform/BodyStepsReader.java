@@ -1,6 +1,6 @@
 package io.weir.policy.transform;
 
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
@@ -183,7 +183,7 @@ final class BodyStepsReader {
         }
 
         private static Optional<Op> op(String text) {
-            return Terms.oneOf(Op.values(), EnumWords::of, text);
+            return Terms.oneOf(Op.values(), EnumNames::of, text);
         }
 
         /** The empty pointer selects the whole body. */
@@ -201,13 +201,13 @@ final class BodyStepsReader {
             if (moves != fields.has("from")) {
                 fields.mistake(
                         "from",
-                        moves ? "is missing" : "has no effect for " + EnumWords.of(op),
+                        moves ? "is missing" : "has no effect for " + EnumNames.of(op),
                         "from with move and copy");
             }
             if (valued != fields.has("value")) {
                 fields.mistake(
                         "value",
-                        valued ? "is missing" : "has no effect for " + EnumWords.of(op),
+                        valued ? "is missing" : "has no effect for " + EnumNames.of(op),
                         "value with add, replace, test");
             }
             if (op == Op.MOVE && from.isPresent() && path.startsWith(from.get() + "/")) {

@@ -1,7 +1,7 @@
 package io.weir.policy.transform;
 
 import io.weir.config.model.BodyFormat;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.config.parse.Fields;
 import io.weir.config.parse.Fields.Numbers;
 import io.weir.config.parse.Terms;
@@ -156,7 +156,7 @@ final class TransformReader {
     }
 
     private static Types types(Fields fields, Types normal) {
-        return fields.value("types", text -> Terms.oneOf(Types.values(), EnumWords::of, text), "text or inferred")
+        return fields.value("types", text -> Terms.oneOf(Types.values(), EnumNames::of, text), "text or inferred")
                 .orElse(normal);
     }
 
@@ -184,7 +184,7 @@ final class TransformReader {
                             .orElse(SoapVersion.V1_1),
                     fields.value(
                                     "side",
-                                    text -> Terms.oneOf(SoapSide.values(), EnumWords::of, text),
+                                    text -> Terms.oneOf(SoapSide.values(), EnumNames::of, text),
                                     "backend or client")
                             .orElse(SoapSide.BACKEND),
                     fields.required("namespace", SoapReader::uri, URI, "urn:x"),

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.config.json.JsonText.JsonNumber;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.policy.validate.Faults.SchemaException;
 import io.weir.protocol.http.Problem.Fault;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ record Parameter(
     }
 
     Fault fault(String pointer, String detail) {
-        return new Fault(Fault.In.PARAMETER, EnumWords.of(in) + ":" + name + pointer, detail);
+        return new Fault(Fault.In.PARAMETER, EnumNames.of(in) + ":" + name + pointer, detail);
     }
 
     /** Reads parameters of a description. */

@@ -2,7 +2,7 @@ package io.weir.policy.validate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.config.model.EnumWords;
+import io.weir.config.model.EnumNames;
 import io.weir.policy.validate.Faults.SchemaException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -73,7 +73,7 @@ final class SchemaTypes {
     }
 
     private static String type(JsonNode value) {
-        return EnumWords.of(value.getNodeType());
+        return EnumNames.of(value.getNodeType());
     }
 
     private @Nullable Set<String> narrowest(ObjectNode schema, String pointer, @Nullable Set<String> referred) {

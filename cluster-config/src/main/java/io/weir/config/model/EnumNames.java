@@ -3,8 +3,8 @@ package io.weir.config.model;
 import java.util.Locale;
 
 /** The names of enum constants in configuration, logs, metrics and the admin API. */
-public final class EnumWords {
-    private EnumWords() {}
+public final class EnumNames {
+    private EnumNames() {}
 
     /** {@code LEAST_REQUEST} as {@code least-request}. */
     public static String of(Enum<?> constant) {
