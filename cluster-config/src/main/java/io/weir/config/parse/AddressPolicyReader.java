@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.Protection;
+import io.weir.config.model.ProtectionPolicy;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,7 +10,7 @@ final class AddressPolicyReader {
 
     private AddressPolicyReader() {}
 
-    static Protection.Address read(String name, Fields fields) {
+    static ProtectionPolicy.Address read(String name, Fields fields) {
         List<String> allow = fields.words("allow", NETWORKS, AddressPolicyReader::networks);
         List<String> deny = fields.words("deny", NETWORKS, AddressPolicyReader::networks);
         fields.end();
@@ -22,7 +22,7 @@ final class AddressPolicyReader {
                 fields.mistake(field, "is empty", "at least one network, or omit the field");
             }
         }
-        return new Protection.Address(name, allow, deny);
+        return new ProtectionPolicy.Address(name, allow, deny);
     }
 
     private static Optional<String> networks(String text) {

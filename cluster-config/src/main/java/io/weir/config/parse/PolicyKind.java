@@ -5,7 +5,7 @@ import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.HttpsPolicy;
 import io.weir.config.model.Policy;
-import io.weir.config.model.Protection;
+import io.weir.config.model.ProtectionPolicy;
 import io.weir.config.model.RewritePolicy;
 import io.weir.config.model.WebSocketPolicy;
 import java.util.Collection;
@@ -100,13 +100,13 @@ public record PolicyKind<P extends Policy>(
             of("headers", Policy.Headers.class, "a mapping with request and response", FieldEditsReader::policy),
             of(
                     "address",
-                    Protection.Address.class,
+                    ProtectionPolicy.Address.class,
                     "a mapping such as { allow: [10.0.0.0/8] }",
                     AddressPolicyReader::read,
                     Rule.GUARDS),
             of(
                     "request-limits",
-                    Protection.RequestLimits.class,
+                    ProtectionPolicy.RequestLimits.class,
                     "a mapping such as { body: 1MiB }",
                     RequestLimitsReader::read,
                     Rule.GUARDS),

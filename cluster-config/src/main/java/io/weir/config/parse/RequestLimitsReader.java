@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.model.Protection.RequestLimits;
+import io.weir.config.model.ProtectionPolicy.RequestLimits;
 import io.weir.config.parse.Fields.Numbers;
 import java.util.List;
 import java.util.Locale;

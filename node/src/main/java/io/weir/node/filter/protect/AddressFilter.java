@@ -1,6 +1,6 @@
 package io.weir.node.filter.protect;
 
-import io.weir.config.model.Protection;
+import io.weir.config.model.ProtectionPolicy;
 import io.weir.node.decide.protect.AddressSet;
 import io.weir.node.decide.protect.AddressSet.Network;
 import io.weir.policy.api.DocumentFiles;
@@ -20,7 +20,7 @@ public final class AddressFilter implements Filter {
     private final AddressSet allow;
     private final boolean everybody;
 
-    public AddressFilter(Protection.Address policy, DocumentFiles files) {
+    public AddressFilter(ProtectionPolicy.Address policy, DocumentFiles files) {
         deny = NetworkList.read(policy.deny(), files);
         allow = NetworkList.read(policy.allow(), files);
         everybody = policy.allow().isEmpty();

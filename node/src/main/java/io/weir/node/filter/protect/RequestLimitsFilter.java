@@ -1,6 +1,6 @@
 package io.weir.node.filter.protect;
 
-import io.weir.config.model.Protection;
+import io.weir.config.model.ProtectionPolicy;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
@@ -19,11 +19,11 @@ public final class RequestLimitsFilter implements Filter {
     private static final Problem MANY_TYPES = TYPE.withDetail("Content-Type appears more than once");
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
 
-    private final Protection.RequestLimits policy;
+    private final ProtectionPolicy.RequestLimits policy;
     private final MediaTypes types;
     private final String accepted;
 
-    public RequestLimitsFilter(Protection.RequestLimits policy) {
+    public RequestLimitsFilter(ProtectionPolicy.RequestLimits policy) {
         this.policy = policy;
         types = new MediaTypes(policy.contentTypes());
         accepted = String.join(", ", policy.contentTypes());

@@ -3,7 +3,7 @@ package io.weir.node.filter.protect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.BrowserPolicy;
-import io.weir.config.model.Protection;
+import io.weir.config.model.ProtectionPolicy;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.QuietExchange;
 import io.weir.node.testkit.TestExchange;
@@ -31,7 +31,7 @@ final class ProtectionAllocationTest {
                         "cors", origins, List.of("GET"), List.of(), List.of("Link"), Duration.ZERO, true, false)),
                 new CsrfFilter(new BrowserPolicy.Csrf("csrf", origins, true)),
                 new RequestLimitsFilter(
-                        new Protection.RequestLimits("limits", 100, 100, List.of("application/json"), true)));
+                        new ProtectionPolicy.RequestLimits("limits", 100, 100, List.of("application/json"), true)));
     }
 
     @ParameterizedTest

@@ -3,14 +3,14 @@ package io.weir.config.model;
 import java.util.List;
 
 /** A policy that blocks or limits requests regardless of the caller's identity. */
-public sealed interface Protection extends Policy {
+public sealed interface ProtectionPolicy extends Policy {
     /**
      * Rejects client addresses in {@code deny} and, unless {@code allow} is empty, those outside it.
      *
      * @param allow networks (CIDR), or {@code file:PATH} with one per line
      * @param deny in the same format
      */
-    record Address(String name, List<String> allow, List<String> deny) implements Protection {
+    record Address(String name, List<String> allow, List<String> deny) implements ProtectionPolicy {
         public Address {
             allow = List.copyOf(allow);
             deny = List.copyOf(deny);
@@ -28,7 +28,7 @@ public sealed interface Protection extends Policy {
      */
     record RequestLimits(
             String name, long bodyBytes, int uriBytes, List<String> contentTypes, boolean requireContentType)
-            implements Protection {
+            implements ProtectionPolicy {
         public RequestLimits {
             contentTypes = List.copyOf(contentTypes);
         }
