@@ -17,7 +17,7 @@ class LoginWarningsTest {
         String text = "weir: 1\nupstreams: [{ name: b, endpoints: [\"127.0.0.1:1\"] }]\npolicies:\n" + policies
                 + "routes:\n  - { " + String.join(" }\n  - { ", routes) + " }\n";
         ParseResult result = DocumentReader.read(text, "w.yaml");
-        List<String> lines = Check.lines(result, "w.yaml");
+        List<String> lines = ConfigChecker.lines(result, "w.yaml");
         assertThat(lines.get(0)).startsWith("w.yaml: valid");
         return lines.subList(1, lines.size());
     }

@@ -1,7 +1,7 @@
 package io.weir.node.app;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.Check;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.ConfigurationSchema;
 import io.weir.node.app.cert.CertCommand;
 import io.weir.node.app.demo.DemoBackend.DemoBackendCommand;
@@ -86,22 +86,22 @@ public final class Main {
         @Parameters(paramLabel = "FILE", description = "The configuration file, YAML or JSON.")
         private Path file = Path.of("weir.yaml");
 
-        private Check.Findings contracts(GatewayConfig document) {
+        private ConfigChecker.Findings contracts(GatewayConfig document) {
             Path folder = file.toAbsolutePath().getParent();
             DocumentFiles files = new DocumentFiles(folder == null ? Path.of("") : folder);
             List<String> mistakes = new ArrayList<>();
             List<String> warnings = new ArrayList<>();
             for (PolicyModule module : PolicyModule.all()) {
-                Check.Findings found = module.checkFiles(document, files);
+                ConfigChecker.Findings found = module.checkFiles(document, files);
                 mistakes.addAll(found.mistakes());
                 warnings.addAll(found.warnings());
             }
-            return new Check.Findings(mistakes, warnings);
+            return new ConfigChecker.Findings(mistakes, warnings);
         }
 
         @Override
         public Integer call() {
-            return Check.run(file, System.out, this::contracts);
+            return ConfigChecker.run(file, System.out, this::contracts);
         }
     }
 

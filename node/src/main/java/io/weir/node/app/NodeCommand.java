@@ -5,7 +5,7 @@ import io.weir.config.formation.NodeSettings.IsolationMode;
 import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
-import io.weir.config.parse.Check;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.DocumentReader;
 import io.weir.config.parse.NamedFiles;
@@ -82,7 +82,7 @@ final class NodeCommand implements Callable<Integer> {
             ParseResult result = DocumentReader.read(text, file.toString());
             return result.document()
                     .map(document -> new Configuration(text, document))
-                    .orElseThrow(() -> new UnusableDocument(Check.lines(result, file.toString())));
+                    .orElseThrow(() -> new UnusableDocument(ConfigChecker.lines(result, file.toString())));
         } catch (IOException e) {
             throw new UnusableDocument(List.of(String.valueOf(e.getMessage())));
         }

@@ -2,7 +2,7 @@ package io.weir.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.Check;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.validate.ValidationFilters.ContractFiles;
 import java.io.ByteArrayOutputStream;
@@ -69,7 +69,7 @@ class DocumentationTest {
                 checked++;
                 Path file = Files.writeString(folder.resolve("weir.yaml"), block.group(1));
                 ByteArrayOutputStream findings = new ByteArrayOutputStream();
-                int status = Check.run(
+                int status = ConfigChecker.run(
                         file,
                         new PrintStream(findings, true, StandardCharsets.UTF_8),
                         configuration -> ContractFiles.of(configuration, new DocumentFiles(folder)));

@@ -2,7 +2,7 @@ package io.weir.policy.api;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
-import io.weir.config.parse.Check;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
 import io.weir.protocol.http.FieldName;
 import java.nio.file.Path;
@@ -24,8 +24,8 @@ public interface PolicyModule extends PolicyKind.Provider {
     void addFilters(Filters filters, Gateway gateway);
 
     /** For {@code weir check}: examines the files that a valid configuration refers to. */
-    default Check.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
-        return new Check.Findings(List.of(), List.of());
+    default ConfigChecker.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
+        return new ConfigChecker.Findings(List.of(), List.of());
     }
 
     /** Called when a node starts. Only the module that caches responses returns something. */

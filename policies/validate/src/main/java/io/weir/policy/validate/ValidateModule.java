@@ -1,7 +1,7 @@
 package io.weir.policy.validate;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.Check;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.BoundedWork;
@@ -31,7 +31,7 @@ public final class ValidateModule implements PolicyModule {
     }
 
     @Override
-    public Check.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
         return ContractFiles.of(configuration, files);
     }
 }

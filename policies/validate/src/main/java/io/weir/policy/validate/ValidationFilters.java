@@ -3,7 +3,7 @@ package io.weir.policy.validate;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.JsonSource;
 import io.weir.config.model.Policy;
-import io.weir.config.parse.Check;
+import io.weir.config.parse.ConfigChecker;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
@@ -68,7 +68,7 @@ public final class ValidationFilters {
         private ContractFiles() {}
 
         /** Requires a valid configuration. Blocks. */
-        public static Check.Findings of(GatewayConfig document, DocumentFiles files) {
+        public static ConfigChecker.Findings of(GatewayConfig document, DocumentFiles files) {
             List<String> mistakes = new ArrayList<>();
             List<String> warnings = new ArrayList<>();
             for (Policy policy : document.policies()) {
@@ -76,7 +76,7 @@ public final class ValidationFilters {
                     validation.contract().ifPresent(contract -> look(validation, contract, files, mistakes, warnings));
                 }
             }
-            return new Check.Findings(mistakes, warnings);
+            return new ConfigChecker.Findings(mistakes, warnings);
         }
 
         private static void look(

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CheckTest {
+class ConfigCheckerTest {
     @TempDir
     Path folder;
 
@@ -114,7 +114,7 @@ class CheckTest {
     }
 
     private int run(Path file) {
-        return Check.run(file, new PrintStream(printed, true, StandardCharsets.UTF_8));
+        return ConfigChecker.run(file, new PrintStream(printed, true, StandardCharsets.UTF_8));
     }
 
     private String text() {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Implements {@code ./weir check FILE}, which validates a configuration file. */
-public final class Check {
-    private Check() {}
+public final class ConfigChecker {
+    private ConfigChecker() {}
 
     /**
      * Prints one line per error, or a summary and one line per warning.
