@@ -130,7 +130,7 @@ final class SettingReader {
     }
 
     private void problem(ConfigValue value, String key, String message, String expected) {
-        problems.add(value.origin().description() + ": " + key + ": " + WebAddresses.withoutUser(message)
+        problems.add(value.origin().description() + ": " + key + ": " + WebAddresses.redactUserInfo(message)
                 + " (expected " + expected + ")");
     }
 }

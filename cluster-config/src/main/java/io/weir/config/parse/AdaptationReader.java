@@ -6,8 +6,8 @@ import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.AdaptationRuleReader.Side;
-import io.weir.config.parse.Fields.Numbers;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.Place.ConfigPath;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -37,7 +37,7 @@ final class AdaptationReader {
         Mistakes mistakes = fields.mistakes();
         int before = mistakes.count();
         String from = fields.required("from", Terms::name, "the name of another version of this api", "");
-        int most = (int) Numbers.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
+        int most = (int) NumberFields.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
         boolean file = fields.tree("examples") instanceof Tree.Scalar;
         List<AdaptationRule> request = rules(fields, "request", Side.REQUEST);
         List<Fields> places = new ArrayList<>();
@@ -58,7 +58,7 @@ final class AdaptationReader {
         }
         fields.end();
         if (mistakes.count() == before) {
-            prove(adaptation, fields, places);
+            verify(adaptation, fields, places);
         }
         return adaptation;
     }
@@ -81,7 +81,7 @@ final class AdaptationReader {
         return rules;
     }
 
-    static Adaptation.Example example(Reading reading, Tree item, Path at, List<Fields> places) {
+    static Adaptation.Example example(Reading reading, Tree item, ConfigPath at, List<Fields> places) {
         Fields fields = Fields.of(reading, item, at, EXAMPLES);
         places.add(fields);
         boolean request = fields.has("request");
@@ -94,7 +94,7 @@ final class AdaptationReader {
         String method = fields.value("method", Terms::method, Terms.METHOD).orElse(request ? POST : GET);
         String path =
                 fields.value("path", PathPattern::literal, PathPattern.LITERAL).orElse(ROOT);
-        int status = Numbers.integer(fields, "status", 200, 200, 599);
+        int status = NumberFields.integer(fields, "status", 200, 200, 599);
         String body = json(fields, request ? "request" : "response");
         Adaptation.Example example =
                 new Adaptation.Example(method, path, request ? 0 : status, body, json(fields, "becomes"));
@@ -110,9 +110,9 @@ final class AdaptationReader {
         return tree == null ? "{}" : JsonValues.text(tree, fields.place(field).path(), fields.mistakes());
     }
 
-    private static void prove(Adaptation adaptation, Fields fields, List<Fields> places) {
+    private static void verify(Adaptation adaptation, Fields fields, List<Fields> places) {
         AdaptationVerifier proof = new AdaptationVerifier(adaptation);
-        prove(proof, adaptation.examples(), places);
+        verify(proof, adaptation.examples(), places);
         Optional<String> back = proof.checkRoundTrip();
         back.ifPresent(wrong -> fields.mistake(
                 "response",
@@ -120,7 +120,7 @@ final class AdaptationReader {
                 "the opposite rules in the opposite order"));
     }
 
-    static void prove(AdaptationVerifier proof, List<Adaptation.Example> examples, List<Fields> places) {
+    static void verify(AdaptationVerifier proof, List<Adaptation.Example> examples, List<Fields> places) {
         for (int i = 0; i < places.size(); i++) {
             Fields at = places.get(i);
             proof.checkExample(examples.get(i))

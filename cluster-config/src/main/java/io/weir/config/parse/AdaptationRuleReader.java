@@ -6,7 +6,7 @@ import io.weir.config.model.AdaptationRule.Form;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.AdaptationRule.Word;
 import io.weir.config.model.EnumNames;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +29,7 @@ final class AdaptationRuleReader {
     private static final ValuePlace NOWHERE = new ValuePlace(ValuePlace.Kind.BODY, "/");
 
     /** Headers that describe the message itself and are managed by the gateway. */
-    private static final Set<String> OF_THE_MESSAGE = Set.of(
+    private static final Set<String> MANAGED_HEADERS = Set.of(
             "content-type",
             "content-encoding",
             "content-range",
@@ -190,7 +190,7 @@ final class AdaptationRuleReader {
         String expected = "a mapping such as { open: OPEN, closed: CLOSED }";
         Tree tree = of.tree("values");
         if (tree instanceof Tree.Mapping mapping && !mapping.entries().isEmpty()) {
-            Path path = of.place("values").path();
+            ConfigPath path = of.place("values").path();
             mapping.entries().forEach((text, entry) -> values.put(text, json(entry.value(), path.field(text))));
         } else if (!of.has("values")) {
             of.missing("values", expected);
@@ -264,7 +264,7 @@ final class AdaptationRuleReader {
             case BODY -> {}
             case HEADER -> {
                 String name = place.name().toLowerCase(Locale.ROOT);
-                if (!Terms.mayEdit(name) || OF_THE_MESSAGE.contains(name)) {
+                if (!Terms.mayEdit(name) || MANAGED_HEADERS.contains(name)) {
                     of.mistake(field, place + " cannot be used in rules", "another header");
                 }
             }
@@ -289,7 +289,7 @@ final class AdaptationRuleReader {
         return json;
     }
 
-    private String json(Tree tree, Path path) {
+    private String json(Tree tree, ConfigPath path) {
         return JsonValues.text(tree, path, fields.mistakes());
     }
 

@@ -4,7 +4,7 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Reading.NameRegistry;
 import io.weir.config.parse.RouteReader.ActionReader;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class ApiReader {
     private ApiReader() {}
 
     static Api read(Fields fields) {
-        String name = fields.reading().names().declare(Names.Kind.API, fields);
+        String name = fields.reading().names().declare(NameRegistry.Kind.API, fields);
         List<String> hosts = RouteReader.hosts(fields);
         String path = fields.required("path", PathPattern::literal, PathPattern.LITERAL, "/");
         List<String> policies = RouteReader.policies(fields);
@@ -36,7 +36,7 @@ final class ApiReader {
         List<Api.Version> versions =
                 AdaptedVersions.resolve(versions(fields, path, versioning, adapted), adapted, fields.mistakes());
         Api api = new Api(name, hosts, path, policies, versioning, versions);
-        fields.later("listeners", "methods", "openapi", "timeouts", "retry", "cache", "cors")
+        fields.reserved("listeners", "methods", "openapi", "timeouts", "retry", "cache", "cors")
                 .end();
         fields.reading().checks().api(api, fields);
         return api;
@@ -50,7 +50,8 @@ final class ApiReader {
 
     private static Optional<Api.Versioning> by(String text) {
         if (text.startsWith("header:")) {
-            return Terms.field(text.substring("header:".length())).map(name -> new Api.Versioning(Api.By.HEADER, name));
+            return Terms.headerName(text.substring("header:".length()))
+                    .map(name -> new Api.Versioning(Api.By.HEADER, name));
         }
         if (text.startsWith("query:")) {
             return Terms.queryName(text.substring("query:".length()))
@@ -98,7 +99,7 @@ final class ApiReader {
             AdaptedVersions.refuse(fields, "to");
             AdaptedVersions.refuse(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
         }
-        boolean isDefault = fields.value("default", Terms::truth, Terms.TRUTH).orElse(false);
+        boolean isDefault = fields.value("default", Terms::bool, Terms.TRUTH).orElse(false);
         Optional<LocalDate> deprecated = fields.value("deprecated", Terms::date, Terms.DATE);
         Optional<LocalDate> sunset = fields.value("sunset", Terms::date, Terms.DATE);
         if (deprecated.isPresent() && sunset.isPresent() && sunset.get().isBefore(deprecated.get())) {
@@ -115,7 +116,7 @@ final class ApiReader {
                 FieldEditsReader.read(fields, "request-headers", EditedHead.REQUEST),
                 FieldEditsReader.read(fields, "response-headers", EditedHead.ANSWER),
                 adapt);
-        fields.later("timeouts", "retry", "openapi", "metadata").end();
+        fields.reserved("timeouts", "retry", "openapi", "metadata").end();
         return version;
     }
 

@@ -24,13 +24,13 @@ final class AuthenticateReader {
 
     static Policy.Authenticate read(String name, Fields fields) {
         boolean forward =
-                fields.value("forward-credentials", Terms::truth, Terms.TRUTH).orElse(false);
+                fields.value("forward-credentials", Terms::bool, Terms.TRUTH).orElse(false);
         Requirement requirement = branch(fields, 1).orElseGet(Requirement::anyOf);
         if (fields.has("any-of") == fields.has("all-of")) {
             fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
         }
         Map<String, IdentityTemplate> forwarded = forward(fields);
-        Optional<FailedLoginLimit> guessing = GuessingReader.read(fields);
+        Optional<FailedLoginLimit> guessing = FailureLimitReader.read(fields);
         fields.end();
         checkAnonymous(requirement, fields);
         return new Policy.Authenticate(name, requirement, forward, forwarded, guessing);
@@ -40,8 +40,8 @@ final class AuthenticateReader {
         Map<String, IdentityTemplate> templates = new LinkedHashMap<>();
         Mistakes mistakes = fields.mistakes();
         fields.pairs("forward", "a mapping such as { X-User: \"{claim.email}\" }", (name, text, place) -> {
-            Optional<IdentityTemplate> template = Terms.fieldValue(text).flatMap(IdentityTemplate::parse);
-            if (EditedHead.told(name).isEmpty()) {
+            Optional<IdentityTemplate> template = Terms.headerValue(text).flatMap(IdentityTemplate::parse);
+            if (EditedHead.addableHeader(name).isEmpty()) {
                 mistakes.add(place, "cannot be forwarded", Terms.FIELD);
             } else if (template.isEmpty()) {
                 mistakes.add(place, "is not a template", TEMPLATE);
@@ -118,13 +118,13 @@ final class AuthenticateReader {
     }
 
     /** Reads {@code authenticate.failure-limit}: {@code off} or the number of failures allowed. */
-    private static final class GuessingReader {
+    private static final class FailureLimitReader {
         private static final String OFF = "off";
         private static final String EXPECTED = "off, or a mapping such as { failures: 10, per: 1m }";
         private static final int MAX_FAILURES = 10_000;
         private static final Duration MAX_DURATION = Duration.ofDays(1);
 
-        private GuessingReader() {}
+        private FailureLimitReader() {}
 
         static Optional<FailedLoginLimit> read(Fields fields) {
             Tree tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
@@ -134,7 +134,7 @@ final class AuthenticateReader {
             if (tree instanceof Scalar scalar && scalar.text().equals(OFF)) {
                 return Optional.empty();
             }
-            return fields.child("failure-limit", EXPECTED).map(GuessingReader::terms);
+            return fields.child("failure-limit", EXPECTED).map(FailureLimitReader::terms);
         }
 
         private static FailedLoginLimit terms(Fields fields) {
@@ -143,7 +143,7 @@ final class AuthenticateReader {
                             text -> Terms.integer(text, 1, MAX_FAILURES),
                             "a whole number from 1 to " + MAX_FAILURES)
                     .orElse(FailedLoginLimit.DEFAULT.failures());
-            Duration per = fields.value("per", GuessingReader::per, "a duration from 1s to 24h")
+            Duration per = fields.value("per", FailureLimitReader::per, "a duration from 1s to 24h")
                     .orElse(FailedLoginLimit.DEFAULT.per());
             fields.end();
             return new FailedLoginLimit(failures, per);

@@ -99,7 +99,7 @@ final class AuthorizeReader {
     }
 
     private static Optional<Boolean> isTrue(String text) {
-        return Terms.truth(text).filter(always -> always);
+        return Terms.bool(text).filter(always -> always);
     }
 
     private static Optional<String> text(String text) {

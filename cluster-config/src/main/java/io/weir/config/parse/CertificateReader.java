@@ -6,7 +6,7 @@ import io.weir.config.model.Certificate.Challenge;
 import io.weir.config.model.Certificate.ExternalAccount;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Reading.NameRegistry;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ final class CertificateReader {
     private CertificateReader() {}
 
     static Certificate read(Fields fields) {
-        String name = fields.reading().names().declare(Names.Kind.CERTIFICATE, fields);
+        String name = fields.reading().names().declare(NameRegistry.Kind.CERTIFICATE, fields);
         Optional<Fields> acme = fields.child("acme", "directory and hosts");
         Certificate.Source source;
         if (acme.isPresent()) {
@@ -35,7 +35,7 @@ final class CertificateReader {
     }
 
     private static Certificate.Source uploaded(Fields fields) {
-        if (!fields.value("uploaded", Terms::truth, Terms.TRUTH).orElse(true)) {
+        if (!fields.value("uploaded", Terms::bool, Terms.TRUTH).orElse(true)) {
             fields.mistake("uploaded", "is false", "true, or chain and key instead");
         }
         return new Certificate.Source.Uploaded();
@@ -112,7 +112,7 @@ final class CertificateReader {
 
         private static ExternalAccount account(Fields fields) {
             ExternalAccount account = new ExternalAccount(
-                    fields.required("key-id", Terms::fieldText, KEY_ID, "?"),
+                    fields.required("key-id", Terms::nonEmptyHeaderValue, KEY_ID, "?"),
                     fields.required(
                             "secret", Terms::secretRef, Terms.SECRET, new SecretRef(SecretRef.Kind.FILE, "nowhere")));
             fields.end();

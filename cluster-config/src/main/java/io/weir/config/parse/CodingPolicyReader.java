@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.CodingPolicy.Compress;
 import io.weir.config.model.CodingPolicy.Decompress;
 import io.weir.config.model.ContentCoding;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +36,7 @@ final class CodingPolicyReader {
                 name,
                 codings,
                 types,
-                Numbers.size(fields, "min-size", Compress.MIN_BYTES, 0, MAX_LEAST),
+                NumberFields.size(fields, "min-size", Compress.MIN_BYTES, 0, MAX_LEAST),
                 fields.child("level", LEVEL).map(of -> levels(of, codings)).orElse(Map.of()));
         once(fields, "encodings", codings);
         some(fields, "types", types);
@@ -51,7 +51,7 @@ final class CodingPolicyReader {
             if (!fields.has(field)) {
                 continue;
             }
-            levels.put(coding, Numbers.integer(fields, field, coding.defaultLevel(), 1, coding.mostLevel()));
+            levels.put(coding, NumberFields.integer(fields, field, coding.defaultLevel(), 1, coding.mostLevel()));
             if (!codings.contains(coding)) {
                 fields.mistake(field, "is not listed in encodings", "levels only for the listed encodings");
             }
@@ -67,8 +67,8 @@ final class CodingPolicyReader {
         Decompress decompress = new Decompress(
                 name,
                 codings,
-                (int) Numbers.size(fields, "max-size", Decompress.MAX_BYTES, MIN_SIZE, MAX_SIZE),
-                Numbers.integer(fields, "max-ratio", Decompress.MAX_RATIO, 2, MAX_RATIO));
+                (int) NumberFields.size(fields, "max-size", Decompress.MAX_BYTES, MIN_SIZE, MAX_SIZE),
+                NumberFields.integer(fields, "max-ratio", Decompress.MAX_RATIO, 2, MAX_RATIO));
         once(fields, "encodings", codings);
         fields.end();
         return decompress;

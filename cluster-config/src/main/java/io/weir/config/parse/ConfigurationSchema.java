@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.size.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,25 +32,25 @@ public final class ConfigurationSchema {
     private static final String WORD = "\"?\"";
     private static final List<String> VALUES = List.of(MAPPING, LIST, WORD);
 
-    private static @Nullable String made;
+    private static @Nullable String cached;
 
     /** Cached by location and value. */
-    private final Map<String, Reply> replies = new HashMap<>();
+    private final Map<String, ProbeResult> replies = new HashMap<>();
 
     private ConfigurationSchema() {}
 
     /** As JSON. The first call takes some seconds. */
     public static synchronized String text() {
-        String text = made;
+        String text = cached;
         if (text == null) {
             text = new ConfigurationSchema().root().toPrettyString() + "\n";
-            made = text;
+            cached = text;
         }
         return text;
     }
 
     /** The result of probing the readers with a value. */
-    private record Reply(
+    private record ProbeResult(
             Map<String, Set<String>> known,
             Map<String, Set<String>> asked,
             Map<String, String> earlier,
@@ -113,9 +113,9 @@ public final class ConfigurationSchema {
     }
 
     private void describe(ObjectNode schema, List<String> place) {
-        Reply word = read(place, WORD);
-        Reply mapping = read(place, MAPPING);
-        Reply list = read(place, LIST);
+        ProbeResult word = read(place, WORD);
+        ProbeResult mapping = read(place, MAPPING);
+        ProbeResult list = read(place, LIST);
         String expected = word.rejection(place)
                 .or(() -> mapping.rejection(place))
                 .map(Mistake::expected)
@@ -155,7 +155,7 @@ public final class ConfigurationSchema {
 
     /** All fields of a mapping, including those that depend on other fields. */
     private Set<String> fields(List<String> place) {
-        Reply empty = read(place, MAPPING);
+        ProbeResult empty = read(place, MAPPING);
         Set<String> known = new LinkedHashSet<>(empty.fieldsOf(place));
         Set<String> tried = new LinkedHashSet<>(known);
         tried.addAll(empty.askedOf(place));
@@ -163,7 +163,7 @@ public final class ConfigurationSchema {
         while (!next.isEmpty()) {
             String field = next.remove();
             for (String value : VALUES) {
-                Reply reply = read(place, "{\"" + field + "\":" + value + "}");
+                ProbeResult reply = read(place, "{\"" + field + "\":" + value + "}");
                 known.addAll(reply.fieldsOf(place));
                 Set<String> more = new LinkedHashSet<>(reply.fieldsOf(place));
                 more.addAll(reply.askedOf(place));
@@ -187,11 +187,11 @@ public final class ConfigurationSchema {
         return Optional.empty();
     }
 
-    private Reply read(List<String> place, String value) {
-        return replies.computeIfAbsent(name(place) + value, any -> answer(place, value));
+    private ProbeResult read(List<String> place, String value) {
+        return replies.computeIfAbsent(name(place) + value, any -> probe(place, value));
     }
 
-    private static Reply answer(List<String> place, String value) {
+    private static ProbeResult probe(List<String> place, String value) {
         StringBuilder text = new StringBuilder();
         for (String step : place) {
             text.append(step.equals(ITEM) ? "[" : "{\"" + step + "\":");
@@ -205,25 +205,25 @@ public final class ConfigurationSchema {
         Map<String, String> earlier = new HashMap<>();
         Reading reading = Reading.of(new Mistakes(FILE), new Reading.Observer() {
             @Override
-            public void asked(Path mapping, String field) {
+            public void asked(ConfigPath mapping, String field) {
                 asked.computeIfAbsent(mapping.toString(), any -> new LinkedHashSet<>())
                         .add(field);
             }
 
             @Override
-            public void renamed(Path mapping, String old, String now) {
+            public void renamed(ConfigPath mapping, String old, String now) {
                 asked(mapping, old);
                 earlier.put(mapping.field(old).toString(), now);
             }
 
             @Override
-            public void read(Path mapping, Set<String> fields) {
+            public void read(ConfigPath mapping, Set<String> fields) {
                 known.put(mapping.toString(), fields);
             }
         });
         ParseResult result =
                 DocumentReader.read(text.toString(), FILE, reading, new DocumentLists(reading, HeapGuard.start()));
-        return new Reply(known, asked, earlier, result.mistakes());
+        return new ProbeResult(known, asked, earlier, result.mistakes());
     }
 
     /** Formatted as in error messages: {@code upstreams[0].timeouts}. */

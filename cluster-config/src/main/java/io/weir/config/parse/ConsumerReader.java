@@ -5,7 +5,7 @@ import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.PasswordHash;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Reading.NameRegistry;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ final class ConsumerReader {
     private ConsumerReader() {}
 
     static Consumer read(Fields fields) {
-        String name = fields.reading().names().declare(Names.Kind.CONSUMER, fields);
+        String name = fields.reading().names().declare(NameRegistry.Kind.CONSUMER, fields);
         List<String> groups = fields.words("groups", "a group's name", Terms::name);
         Optional<String> plan = fields.value("plan", Terms::name, Terms.NAME);
         List<Consumer.ApiKey> keys = fields.items("api-keys", "{ sha256: HEX }", (item, path) -> {
@@ -45,19 +45,19 @@ final class ConsumerReader {
         Optional<Consumer.Basic> basic =
                 fields.child("basic", "{ password: HASH }").map(child -> basic(child, name));
         List<Consumer.TokenSubject> tokens = TokenSubjectReader.read(fields);
-        List<String> certificates = fields.words("certificates", CERTIFICATE, Terms::fieldValue);
+        List<String> certificates = fields.words("certificates", CERTIFICATE, Terms::headerValue);
         for (String certificate : certificates) {
             fields.reading().checks().unique(CERTIFICATE_NAME, certificate, fields.place("certificates"));
         }
         List<SignatureKey> signatureKeys = SignatureKeyReader.read(fields);
-        fields.later("metadata").end();
+        fields.reserved("metadata").end();
         return new Consumer(name, groups, plan, keys, basic, tokens, certificates, signatureKeys);
     }
 
     /** Registers a reused consumer for the cross-checks, as {@link #read} would. */
-    static void again(Reading reading, Consumer consumer) {
+    static void registerReused(Reading reading, Consumer consumer) {
         CrossChecks checks = reading.checks();
-        reading.names().declare(Names.Kind.CONSUMER, consumer.name(), Place.NOWHERE);
+        reading.names().declare(NameRegistry.Kind.CONSUMER, consumer.name(), Place.NOWHERE);
         consumer.apiKeys().forEach(key -> checks.apiKey(key.sha256(), Place.NOWHERE));
         consumer.basic().ifPresent(basic -> checks.unique(USER_NAME, basic.username(), Place.NOWHERE));
         consumer.tokens().forEach(token -> TokenSubjectReader.note(checks, token, Place.NOWHERE));
@@ -112,8 +112,10 @@ final class ConsumerReader {
             return fields.items("jwt", EXPECTED, (item, path) -> {
                 Fields subject = Fields.of(fields.reading(), item, path, EXPECTED);
                 Consumer.TokenSubject read = new Consumer.TokenSubject(
-                        subject.required("issuer", Terms::fieldText, "the issuer, exactly as in the tokens", ""),
-                        subject.required("subject", Terms::fieldText, "the subject of this consumer's tokens", ""));
+                        subject.required(
+                                "issuer", Terms::nonEmptyHeaderValue, "the issuer, exactly as in the tokens", ""),
+                        subject.required(
+                                "subject", Terms::nonEmptyHeaderValue, "the subject of this consumer's tokens", ""));
                 subject.end();
                 note(fields.reading().checks(), read, subject.place());
                 return read;

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.util.List;
 import java.util.Locale;
@@ -14,9 +14,9 @@ public final class ContractText {
      * Converts the text to single-line JSON.
      *
      * @param fileName used in errors; {@code .json} forces JSON, otherwise the format is detected
-     * @throws NotReadable with all errors
+     * @throws UnreadableContractException with all errors
      */
-    public static String json(String text, String fileName) throws NotReadable {
+    public static String json(String text, String fileName) throws UnreadableContractException {
         Mistakes mistakes = new Mistakes(fileName);
         try {
             boolean json = fileName.toLowerCase(Locale.ROOT).endsWith(".json")
@@ -25,22 +25,22 @@ public final class ContractText {
             if (!(tree instanceof Tree.Mapping)) {
                 mistakes.add(tree.at(), "", "is " + tree.kind(), "a mapping");
             }
-            String written = JsonValues.text(tree, Path.ROOT, mistakes);
+            String written = JsonValues.text(tree, ConfigPath.ROOT, mistakes);
             if (mistakes.isEmpty()) {
                 return written;
             }
         } catch (SyntaxException e) {
             mistakes.add(e.at(), "", e.reason(), "YAML or JSON");
         }
-        throw new NotReadable(mistakes.sorted());
+        throw new UnreadableContractException(mistakes.sorted());
     }
 
     /** The text could not be parsed. */
-    public static final class NotReadable extends Exception {
+    public static final class UnreadableContractException extends Exception {
         private static final long serialVersionUID = 1L;
         private static final int SHOWN = 5;
 
-        NotReadable(List<Mistake> mistakes) {
+        UnreadableContractException(List<Mistake> mistakes) {
             super(String.join(
                     "; ", mistakes.stream().limit(SHOWN).map(Mistake::toString).toList()));
         }

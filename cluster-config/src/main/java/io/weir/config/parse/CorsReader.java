@@ -26,8 +26,8 @@ final class CorsReader {
                 name,
                 list(fields, "origins", ORIGINS, CorsReader::origin, List.of()),
                 list(fields, "methods", Terms.METHOD + "; or * alone", Terms::method, Cors.METHODS),
-                list(fields, "headers", Terms.FIELD + "; or * alone", Terms::field, List.of()),
-                list(fields, "expose", Terms.FIELD + "; or * alone", Terms::field, List.of()),
+                list(fields, "headers", Terms.FIELD + "; or * alone", Terms::headerName, List.of()),
+                list(fields, "expose", Terms.FIELD + "; or * alone", Terms::headerName, List.of()),
                 maxAge(fields),
                 truth(fields, "credentials"),
                 truth(fields, "private-network"));
@@ -73,7 +73,7 @@ final class CorsReader {
     }
 
     private static boolean truth(Fields fields, String field) {
-        return fields.value(field, Terms::truth, Terms.TRUTH).orElse(false);
+        return fields.value(field, Terms::bool, Terms.TRUTH).orElse(false);
     }
 
     /** Rejects settings that would let any site act as its visitor, or that browsers would misinterpret. */

@@ -7,7 +7,7 @@ import io.weir.config.model.Credential.Signature;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Reading.NameRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,12 +82,13 @@ final class CredentialReader {
     }
 
     private static Optional<String> realm(String text) {
-        return Terms.fieldValue(text).filter(realm -> realm.indexOf('"') < 0 && realm.indexOf('\\') < 0);
+        return Terms.headerValue(text).filter(realm -> realm.indexOf('"') < 0 && realm.indexOf('\\') < 0);
     }
 
     private static Optional<Credential> anonymous(Fields fields) {
         Optional<String> consumer = fields.value("consumer", Terms::name, Terms.NAME);
-        consumer.ifPresent(name -> fields.reading().names().use(Names.Kind.CONSUMER, name, fields.place("consumer")));
+        consumer.ifPresent(
+                name -> fields.reading().names().use(NameRegistry.Kind.CONSUMER, name, fields.place("consumer")));
         fields.end();
         return Optional.of(new Credential.Anonymous(consumer));
     }
@@ -98,13 +99,14 @@ final class CredentialReader {
 
         static Optional<Credential> read(Fields fields) {
             List<Credential> places = new ArrayList<>();
-            Optional<String> scheme = fields.value("scheme", Terms::field, "a word that precedes the key, e.g. Token");
-            fields.value("header", Terms::field, Terms.FIELD)
+            Optional<String> scheme =
+                    fields.value("scheme", Terms::headerName, "a word that precedes the key, e.g. Token");
+            fields.value("header", Terms::headerName, Terms.FIELD)
                     .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.HEADER, name, scheme)));
             fields.value("query", Terms::queryName, "a query parameter's name")
                     .ifPresent(
                             name -> places.add(new Credential.ApiKey(Credential.Place.QUERY, name, Optional.empty())));
-            fields.value("cookie", Terms::field, "a cookie's name")
+            fields.value("cookie", Terms::headerName, "a cookie's name")
                     .ifPresent(
                             name -> places.add(new Credential.ApiKey(Credential.Place.COOKIE, name, Optional.empty())));
             fields.end();
@@ -165,19 +167,19 @@ final class CredentialReader {
             Credential read = new Credential.ForwardAuth(
                     fields.required("url", WebAddresses::any, WebAddresses.ANY, NOWHERE),
                     fields.has("copy-request-headers") ? asked : REQUEST_FIELDS,
-                    fields.words("copy-response-headers", FIELDS, EditedHead::told),
+                    fields.words("copy-response-headers", FIELDS, EditedHead::addableHeader),
                     fields.value("consumer-header", ForwardAuthReader::field, Terms.FIELD),
                     fields.value("timeout", IntrospectionReader::timeout, IntrospectionReader.TIMEOUTS)
                             .orElse(TIMEOUT),
                     fields.value("when-down", ForwardAuthReader::admits, "deny or allow")
                             .orElse(false),
                     fields.value("trust", Terms::secretRef, Terms.SECRET));
-            fields.later("cache").end();
+            fields.reserved("cache").end();
             return Optional.of(read);
         }
 
         private static Optional<String> field(String text) {
-            return Terms.field(text).filter(Terms::mayEdit);
+            return Terms.headerName(text).filter(Terms::mayEdit);
         }
 
         private static Optional<Boolean> admits(String text) {
@@ -208,10 +210,11 @@ final class CredentialReader {
         static Optional<Credential> read(Fields fields) {
             Credential read = new Credential.Introspection(
                     fields.required("endpoint", WebAddresses::secure, WebAddresses.SECURE, NOWHERE),
-                    fields.required("client-id", Terms::fieldText, "the gateway's client id at the provider", ""),
+                    fields.required(
+                            "client-id", Terms::nonEmptyHeaderValue, "the gateway's client id at the provider", ""),
                     fields.required("client-secret", Terms::secretRef, Terms.SECRET, NOTHING),
-                    fields.value("issuer", Terms::fieldText, "the issuer exactly as in its responses"),
-                    fields.oneOrMore("audience", JwtReader.AUDIENCE, Terms::fieldText),
+                    fields.value("issuer", Terms::nonEmptyHeaderValue, "the issuer exactly as in its responses"),
+                    fields.oneOrMore("audience", JwtReader.AUDIENCE, Terms::nonEmptyHeaderValue),
                     JwtReader.requiredClaims(fields),
                     fields.value("cache", IntrospectionReader::cache, "a duration of at most 1h")
                             .orElse(CACHE),

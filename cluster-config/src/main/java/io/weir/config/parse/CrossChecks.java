@@ -34,7 +34,7 @@ final class CrossChecks {
      * @param path the route's path; empty for an API
      * @param edits its own header edits
      */
-    private record Taker(
+    private record Routable(
             List<String> policies,
             List<String> behind,
             Action action,
@@ -51,10 +51,10 @@ final class CrossChecks {
     private final Map<String, Place> keys = new HashMap<>();
     private final Map<String, Place> credentials = new HashMap<>();
     private final Map<Integer, List<Listener>> byPort = new HashMap<>();
-    private final List<Taker> takers = new ArrayList<>();
+    private final List<Routable> routables = new ArrayList<>();
     private final RouteTies ties;
     private final TcpChecks tcp;
-    private boolean clientsAreAsked;
+    private boolean clientCertificatesRequested;
 
     CrossChecks(Mistakes mistakes) {
         this.mistakes = mistakes;
@@ -84,7 +84,8 @@ final class CrossChecks {
 
     /** Two sockets cannot share a port on one address; {@code 0.0.0.0} and {@code ::} are every address. */
     void listener(Listener listener, Place place) {
-        clientsAreAsked |= listener.tls().flatMap(ListenerTls::client).isPresent();
+        clientCertificatesRequested |=
+                listener.tls().flatMap(ListenerTls::client).isPresent();
         HostPort address = listener.address();
         if (address.port() == 0 || address.host().isEmpty()) {
             return;
@@ -111,13 +112,13 @@ final class CrossChecks {
     }
 
     /** Registers a route reused from an earlier, valid configuration. */
-    void again(Route route) {
-        ties.again(route);
+    void registerReused(Route route) {
+        ties.registerReused(route);
         add(route, Place.NOWHERE, Place.NOWHERE);
     }
 
     private void add(Route route, Place policiesAt, Place at) {
-        takers.add(new Taker(
+        routables.add(new Routable(
                 route.policies(),
                 List.of(),
                 route.action(),
@@ -132,7 +133,7 @@ final class CrossChecks {
         for (Api.Version version : api.versions()) {
             Set<String> policies = new LinkedHashSet<>(api.policies());
             policies.addAll(version.policies());
-            takers.add(new Taker(
+            routables.add(new Routable(
                     List.copyOf(policies),
                     behind(api, version),
                     version.to(),
@@ -157,7 +158,7 @@ final class CrossChecks {
         policies.forEach(policy -> policyByName.put(policy.name(), policy));
         Map<String, Upstream> upstreamByName = new HashMap<>();
         upstreams.forEach(upstream -> upstreamByName.put(upstream.name(), upstream));
-        for (Taker taker : takers) {
+        for (Routable taker : routables) {
             checkPolicies(taker, policyByName);
             checkBehind(taker, policyByName);
             if (taker.action instanceof Action.Forward forward) {
@@ -168,7 +169,7 @@ final class CrossChecks {
         tcp.check(upstreamByName);
     }
 
-    private void checkPolicies(Taker taker, Map<String, Policy> byName) {
+    private void checkPolicies(Routable taker, Map<String, Policy> byName) {
         if (taker.policies.isEmpty()) {
             return;
         }
@@ -198,7 +199,7 @@ final class CrossChecks {
         }
     }
 
-    private void checkTemplates(Policy policy, Taker taker, Map<String, Policy> byName) {
+    private void checkTemplates(Policy policy, Routable taker, Map<String, Policy> byName) {
         if (policy instanceof RewritePolicy rewrite) {
             rewrites(taker, byName).check(rewrite);
         } else if (!policy.variables().isEmpty()) {
@@ -210,7 +211,7 @@ final class CrossChecks {
         return names.stream().map(byName::get).filter(Objects::nonNull).toList();
     }
 
-    private record CheckedRoute(Taker taker, Map<String, Policy> byName, Mistakes mistakes)
+    private record CheckedRoute(Routable taker, Map<String, Policy> byName, Mistakes mistakes)
             implements PolicyKind.RouteCheck {
         @Override
         public List<Policy> policies() {
@@ -238,7 +239,7 @@ final class CrossChecks {
         }
     }
 
-    private void checkRules(PolicyKind<?> kind, Policy policy, Taker taker, Map<String, Policy> byName) {
+    private void checkRules(PolicyKind<?> kind, Policy policy, Routable taker, Map<String, Policy> byName) {
         String owner = "\"" + policy.name() + "\"";
         if (kind.identifiesBy(policy) && !authenticates(taker, byName)) {
             String message = owner + " depends on the consumer, but no policy here identifies one";
@@ -255,27 +256,28 @@ final class CrossChecks {
     }
 
     /** The variables in the base version's rewrites must also be available for this version's requests. */
-    private void checkBehind(Taker taker, Map<String, Policy> byName) {
+    private void checkBehind(Routable taker, Map<String, Policy> byName) {
         named(taker.behind, byName).forEach(policy -> checkTemplates(policy, taker, byName));
     }
 
-    private RewriteChecks rewrites(Taker taker, Map<String, Policy> byName) {
+    private RewriteChecks rewrites(Routable taker, Map<String, Policy> byName) {
         List<Policy> policies = named(taker.policies, byName);
-        boolean isOpen = PathPattern.of(taker.path).filter(PathPattern::isOpen).isPresent();
+        boolean isOpen =
+                PathPattern.of(taker.path).filter(PathPattern::isPrefix).isPresent();
         return new RewriteChecks(
                 mistakes, policies, taker.parameters(), isOpen, taker.path.isEmpty(), taker.policiesAt);
     }
 
     /** Reports a certificate rule when no listener requests client certificates. */
-    private void checkCertificate(Policy.Authorize authorize, Taker taker) {
-        if (authorize.rule().requiresCertificate() && !clientsAreAsked) {
+    private void checkCertificate(Policy.Authorize authorize, Routable taker) {
+        if (authorize.rule().requiresCertificate() && !clientCertificatesRequested) {
             String message = "\"" + authorize.name() + "\" requires a client certificate, but no listener requests one";
             mistakes.add(taker.policiesAt, message, "a listener with tls.client");
         }
     }
 
     private void checkUpstreams(
-            Taker taker, Action.Forward forward, Map<String, Policy> policies, Map<String, Upstream> upstreams) {
+            Routable taker, Action.Forward forward, Map<String, Policy> policies, Map<String, Upstream> upstreams) {
         for (Action.Target target : forward.targets()) {
             Upstream upstream = upstreams.get(target.upstream());
             if (upstream == null) {
@@ -292,7 +294,7 @@ final class CrossChecks {
     }
 
     /** gRPC needs trailers, which HTTP/1.1 has no reliable place for. */
-    private void checkCalls(Upstream upstream, String owner, Taker taker, Map<String, Policy> policies) {
+    private void checkCalls(Upstream upstream, String owner, Routable taker, Map<String, Policy> policies) {
         for (String name : taker.policies) {
             if (PolicyKind.callsGrpc(policies.get(name)) && upstream.protocol() == UpstreamProtocol.HTTP_1_1) {
                 String message = "\"" + name + "\" calls gRPC, but " + owner + " uses HTTP/1.1";
@@ -302,7 +304,7 @@ final class CrossChecks {
     }
 
     /** The key must be available for requests on this route. */
-    private void checkKey(RequestKey key, String owner, Taker taker, Map<String, Policy> byName) {
+    private void checkKey(RequestKey key, String owner, Routable taker, Map<String, Policy> byName) {
         if (key.requiresConsumer() && !authenticates(taker, byName)) {
             String message = owner + " is keyed by " + key + ", but no policy here identifies a consumer";
             mistakes.add(taker.policiesAt, message, "an authenticate policy as well");
@@ -310,14 +312,14 @@ final class CrossChecks {
         checkPath(key, owner, taker);
     }
 
-    private void checkPath(RequestKey key, String owner, Taker taker) {
+    private void checkPath(RequestKey key, String owner, Routable taker) {
         if (key.kind() == RequestKey.Kind.PATH && !taker.parameters().contains(key.name())) {
             String message = owner + " is keyed by path:" + key.name() + ", but the path has no {" + key.name() + "}";
             mistakes.add(taker.at, message, "a path with that parameter");
         }
     }
 
-    private static boolean authenticates(Taker taker, Map<String, Policy> byName) {
+    private static boolean authenticates(Routable taker, Map<String, Policy> byName) {
         return taker.policies.stream().anyMatch(name -> byName.get(name) instanceof Policy.Authenticate);
     }
 

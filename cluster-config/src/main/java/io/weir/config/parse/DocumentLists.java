@@ -7,11 +7,11 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
 import io.weir.config.model.Upstream;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Place.Position;
-import io.weir.config.parse.Reading.Names;
-import io.weir.config.parse.RevisionReader.ReadText;
-import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.RevisionReader.ParsedText;
+import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.size.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The top-level lists of a configuration, filled during parsing. */
-final class DocumentLists implements ListItems {
+final class DocumentLists implements ListItemSink {
     final Map<String, Items<?>> all = new LinkedHashMap<>();
     final Items<Listener> listeners;
     final Items<Upstream> upstreams;
@@ -40,19 +40,19 @@ final class DocumentLists implements ListItems {
 
     private final Reading reading;
     private final HeapGuard guard;
-    private final ReadText before;
-    private final Deque<ReadText.Run> leftOut;
+    private final ParsedText before;
+    private final Deque<ParsedText.Run> leftOut;
     private int leftOutBefore;
     private boolean displaced;
     private boolean anchored;
 
     /** For a full parse. */
     DocumentLists(Reading reading, HeapGuard guard) {
-        this(reading, guard, ReadText.NONE, new ArrayDeque<>());
+        this(reading, guard, ParsedText.NONE, new ArrayDeque<>());
     }
 
     /** @param leftOut ranges omitted from the text, to be filled with the items of {@code before} */
-    DocumentLists(Reading reading, HeapGuard guard, ReadText before, Deque<ReadText.Run> leftOut) {
+    DocumentLists(Reading reading, HeapGuard guard, ParsedText before, Deque<ParsedText.Run> leftOut) {
         this.reading = reading;
         this.guard = guard;
         this.before = before;
@@ -78,18 +78,18 @@ final class DocumentLists implements ListItems {
     }
 
     @Override
-    public void take(String field, Tree item, Path path, int offset) {
+    public void take(String field, Tree item, ConfigPath path, int offset) {
         guard.check();
         while (!leftOut.isEmpty() && leftOut.element().at() <= offset) {
-            ReadText.Run run = leftOut.remove();
+            ParsedText.Run run = leftOut.remove();
             displaced |= run.at() != offset || !run.field().equals(field);
             if (displaced) {
                 return;
             }
             if (field.equals("routes")) {
-                routes.again(run, before.document().routes(), RouteReader::again);
+                routes.again(run, before.document().routes(), RouteReader::registerReused);
             } else {
-                consumers.again(run, before.document().consumers(), ConsumerReader::again);
+                consumers.again(run, before.document().consumers(), ConsumerReader::registerReused);
             }
             leftOutBefore += run.length();
         }
@@ -127,14 +127,14 @@ final class DocumentLists implements ListItems {
             this.read = read;
         }
 
-        void take(Tree item, Path path) {
+        void take(Tree item, ConfigPath path) {
             T value = read.apply(Fields.of(reading, item, path, "a mapping"));
             if (value != null) {
                 items.add(value);
             }
         }
 
-        private void again(ReadText.Run run, List<T> earlier, BiConsumer<Reading, T> note) {
+        private void again(ParsedText.Run run, List<T> earlier, BiConsumer<Reading, T> note) {
             int[] at = Objects.requireNonNull(before.starts().get(run.field()));
             for (int i = run.from(); i < run.to(); i++) {
                 items.add(earlier.get(i));
@@ -167,12 +167,12 @@ final class DocumentLists implements ListItems {
 
         /** Null if it is not a valid policy. */
         static @Nullable Policy read(Fields fields) {
-            String name = fields.reading().names().declare(Names.Kind.POLICY, fields);
+            String name = fields.reading().names().declare(NameRegistry.Kind.POLICY, fields);
             List<Optional<? extends Policy>> read = PolicyKind.all().stream()
                     .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))
                     .toList();
-            fields.later("jwt", "quota", "concurrency", "mirror", "fault")
-                    .later("body", "timeout")
+            fields.reserved("jwt", "quota", "concurrency", "mirror", "fault")
+                    .reserved("body", "timeout")
                     .end();
             if (PolicyKind.all().stream()
                             .filter(kind -> fields.has(kind.word()))

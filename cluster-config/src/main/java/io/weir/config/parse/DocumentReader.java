@@ -2,10 +2,10 @@ package io.weir.config.parse;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.GatewayConfig.Defaults;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Place.Position;
-import io.weir.config.parse.Reading.Names;
-import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import io.weir.config.parse.UpstreamReader.PathHandlingReader;
 import io.weir.config.size.HeapGuard;
@@ -41,15 +41,15 @@ public final class DocumentReader {
             tree = tree(text, fileName, mistakes, lists);
         } catch (SyntaxException e) {
             mistakes.add(e.at(), "", e.reason(), "a configuration in YAML or JSON");
-            return ParseResult.wrong(mistakes.sorted());
+            return ParseResult.invalid(mistakes.sorted());
         }
         GatewayConfig document = document(reading, tree, lists);
         return mistakes.isEmpty()
-                ? ParseResult.of(document, reading.names().places(Names.Kind.POLICY))
-                : ParseResult.wrong(mistakes.sorted());
+                ? ParseResult.of(document, reading.names().places(NameRegistry.Kind.POLICY))
+                : ParseResult.invalid(mistakes.sorted());
     }
 
-    static Tree tree(String text, String fileName, Mistakes mistakes, ListItems lists) throws SyntaxException {
+    static Tree tree(String text, String fileName, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
         if (text.length() > MAX_CHARACTERS) {
             String message = "has " + text.length() + " characters, more than " + MAX_CHARACTERS;
             throw new SyntaxException(Position.START, message);
@@ -60,7 +60,7 @@ public final class DocumentReader {
     }
 
     private static GatewayConfig document(Reading reading, Tree tree, DocumentLists lists) {
-        Fields fields = Fields.of(reading, tree, Path.ROOT, "a mapping that begins with weir: 1");
+        Fields fields = Fields.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
         fields.required("weir", text -> Terms.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {
             list.take(item, path); // not streamed, because the list is an alias
@@ -69,7 +69,7 @@ public final class DocumentReader {
         Defaults defaults = fields.child("defaults", "a mapping such as { authorize: deny }")
                 .map(DefaultsReader::read)
                 .orElse(Defaults.NONE);
-        fields.later("caches", "clusters", "plugins", "secrets").end();
+        fields.reserved("caches", "clusters", "plugins", "secrets").end();
         reading.names().check();
         reading.checks().check(lists.policies.items, lists.upstreams.items);
         return new GatewayConfig(
@@ -92,7 +92,7 @@ public final class DocumentReader {
                     fields.value("authorize", DefaultsReader::denies, "allow or deny")
                             .orElse(false),
                     PathHandlingReader.read(fields));
-            fields.later("timeouts", "limits", "policies", "retry").end();
+            fields.reserved("timeouts", "limits", "policies", "retry").end();
             return defaults;
         }
 

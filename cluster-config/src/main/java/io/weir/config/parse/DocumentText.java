@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.weir.config.parse.Place.Path;
-import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class DocumentText {
     }
 
     /** Without the byte-order mark that some editors write. */
-    public static String withoutMark(String text) {
+    public static String stripBom(String text) {
         return text.startsWith("\ufeff") ? text.substring(1) : text;
     }
 
@@ -70,14 +70,14 @@ public final class DocumentText {
     }
 
     private static String copy(String text, Secrets secrets, Form form) {
-        ListItems items = new ListItems() {
+        ListItemSink items = new ListItemSink() {
             @Override
             public boolean takes(String field) {
                 return true;
             }
 
             @Override
-            public void take(String field, Tree item, Path path, int offset) {
+            public void take(String field, Tree item, ConfigPath path, int offset) {
                 form.item(field, secrets == Secrets.HIDDEN ? withoutSecrets(field, item) : item);
             }
         };
@@ -88,7 +88,7 @@ public final class DocumentText {
             }
             root.entries().forEach((field, entry) -> {
                 if (entry.value() instanceof Tree.Sequence aliased) {
-                    aliased.items().forEach(item -> items.take(field, item, Path.ROOT, 0));
+                    aliased.items().forEach(item -> items.take(field, item, ConfigPath.ROOT, 0));
                 }
             });
             return form.document(root);

@@ -23,13 +23,13 @@ public enum EditedHead {
     private static final Set<String> OF_THE_CLIENT = Set.of("x-forwarded-for", "x-forwarded-proto", "x-forwarded-host");
 
     /** Accepts header names that policies may add to upstream requests. */
-    public static Optional<String> told(String text) {
-        return Terms.field(text).filter(name -> REQUEST.refusal(How.ADD, name.toLowerCase(Locale.ROOT))
+    public static Optional<String> addableHeader(String text) {
+        return Terms.headerName(text).filter(name -> REQUEST.refusal(EditKind.ADD, name.toLowerCase(Locale.ROOT))
                 .isEmpty());
     }
 
     /** The kind of header edit. */
-    enum How {
+    enum EditKind {
         SET,
         ADD,
         REMOVE,
@@ -40,13 +40,13 @@ public enum EditedHead {
     private record Refusal(String message, String expected) {}
 
     /** Whether the edit is allowed; reports an error if not. */
-    boolean allows(How how, String name, Mistakes mistakes, Place place) {
+    boolean allows(EditKind how, String name, Mistakes mistakes, Place place) {
         Optional<Refusal> refusal = refusal(how, name.toLowerCase(Locale.ROOT));
         refusal.ifPresent(why -> mistakes.add(place, why.message, why.expected));
         return refusal.isEmpty();
     }
 
-    private Optional<Refusal> refusal(How how, String name) {
+    private Optional<Refusal> refusal(EditKind how, String name) {
         if (!Terms.mayEdit(name)) {
             String message = "is a hop-by-hop or framing header; it cannot be edited";
             return refused(
@@ -57,12 +57,12 @@ public enum EditedHead {
         return this == REQUEST ? ofRequest(how, name) : ofAnswer(name);
     }
 
-    private static Optional<Refusal> ofRequest(How how, String name) {
+    private static Optional<Refusal> ofRequest(EditKind how, String name) {
         if (name.equals("via")) {
             return refused("is written by every gateway (RFC 9110 §7.6.3); it cannot be edited", "another header");
         } else if (name.equals("grpc-timeout")) {
             return refused("carries the client's deadline; it cannot be edited", "timeouts of the upstream");
-        } else if (OF_THE_CLIENT.contains(name) && (how == How.ADD || how == How.RENAME)) {
+        } else if (OF_THE_CLIENT.contains(name) && (how == EditKind.ADD || how == EditKind.RENAME)) {
             return refused("is written by the gateway and would be duplicated", "set, which replaces it, or remove");
         }
         return Optional.empty();
@@ -88,12 +88,14 @@ public enum EditedHead {
         List<String> names = new ArrayList<>();
         fields.items("remove", NAME, (item, at) -> {
             Place place = new Place(item.at(), at);
-            Optional<String> name =
-                    item instanceof Scalar scalar && !scalar.absent() ? Terms.field(scalar.text()) : Optional.empty();
+            Optional<String> name = item instanceof Scalar scalar && !scalar.absent()
+                    ? Terms.headerName(scalar.text())
+                    : Optional.empty();
             if (name.isEmpty()) {
                 mistakes.add(place, "is " + item.kind(), NAME);
             }
-            name.filter(known -> allows(How.REMOVE, known, mistakes, place)).ifPresent(names::add);
+            name.filter(known -> allows(EditKind.REMOVE, known, mistakes, place))
+                    .ifPresent(names::add);
             return name;
         });
         return names;

@@ -5,8 +5,8 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Place.Path;
-import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,31 +21,32 @@ public final class ExampleFile {
     private ExampleFile() {}
 
     /** Errors in the file and failing examples; empty if all pass. */
-    public static List<Mistake> prove(Adaptation adaptation, String text, String fileName) {
+    public static List<Mistake> verify(Adaptation adaptation, String text, String fileName) {
         Mistakes mistakes = new Mistakes(fileName);
         try {
-            prove(adaptation, DocumentReader.tree(text, fileName, mistakes, ListItems.NONE), mistakes);
+            verify(adaptation, DocumentReader.tree(text, fileName, mistakes, ListItemSink.NONE), mistakes);
         } catch (SyntaxException e) {
             mistakes.add(e.at(), "", e.reason(), "a list of examples");
         }
         return mistakes.sorted();
     }
 
-    private static void prove(Adaptation adaptation, Tree tree, Mistakes mistakes) {
+    private static void verify(Adaptation adaptation, Tree tree, Mistakes mistakes) {
         if (!(tree instanceof Tree.Sequence list)
                 || list.items().isEmpty()
                 || list.items().size() > MAX) {
-            mistakes.add(new Place(tree.at(), Path.ROOT), "is " + tree.kind(), "a list of 1 to " + MAX + " examples");
+            mistakes.add(
+                    new Place(tree.at(), ConfigPath.ROOT), "is " + tree.kind(), "a list of 1 to " + MAX + " examples");
             return;
         }
         Reading reading = Reading.of(mistakes, Reading.Observer.NONE);
         List<Fields> places = new ArrayList<>();
         List<Adaptation.Example> examples = new ArrayList<>();
         for (Tree item : list.items()) {
-            examples.add(AdaptationReader.example(reading, item, Path.ROOT.item(examples.size()), places));
+            examples.add(AdaptationReader.example(reading, item, ConfigPath.ROOT.item(examples.size()), places));
         }
         if (mistakes.isEmpty()) {
-            AdaptationReader.prove(new AdaptationVerifier(adaptation), examples, places);
+            AdaptationReader.verify(new AdaptationVerifier(adaptation), examples, places);
         }
     }
 
@@ -65,7 +66,7 @@ public final class ExampleFile {
     private static List<String> lines(Adaptation adaptation, String reference, java.nio.file.Path document) {
         java.nio.file.Path file = document.resolveSibling(reference.substring(SCHEME.length()));
         try {
-            return prove(adaptation, Files.readString(file), file.toString()).stream()
+            return verify(adaptation, Files.readString(file), file.toString()).stream()
                     .map(Mistake::toString)
                     .toList();
         } catch (IOException e) {

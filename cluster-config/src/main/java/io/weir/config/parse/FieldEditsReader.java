@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
-import io.weir.config.parse.EditedHead.How;
+import io.weir.config.parse.EditedHead.EditKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,20 +31,20 @@ final class FieldEditsReader {
 
     private static FieldEdits edits(Fields fields, EditedHead head) {
         List<String> remove = head.removed(fields);
-        FieldEdits edits =
-                new FieldEdits(values(fields, "set", head, How.SET), values(fields, "add", head, How.ADD), remove);
+        FieldEdits edits = new FieldEdits(
+                values(fields, "set", head, EditKind.SET), values(fields, "add", head, EditKind.ADD), remove);
         fields.end();
         return edits;
     }
 
-    private static Map<String, String> values(Fields fields, String field, EditedHead head, How how) {
+    private static Map<String, String> values(Fields fields, String field, EditedHead head, EditKind how) {
         Mistakes mistakes = fields.mistakes();
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> spelled = new LinkedHashMap<>();
         fields.pairs(field, "a mapping of header names to values", (name, value, place) -> {
-            if (Terms.field(name).isEmpty()) {
+            if (Terms.headerName(name).isEmpty()) {
                 mistakes.add(place, "is not a header name", Terms.FIELD);
-            } else if (Terms.fieldValue(value).isEmpty()) {
+            } else if (Terms.headerValue(value).isEmpty()) {
                 mistakes.add(place, "has an invalid header value", Terms.VALUE);
             } else if (spelled.putIfAbsent(name.toLowerCase(Locale.ROOT), name) != null) {
                 mistakes.add(place, "appears twice (header names ignore case)", "each header once");

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.JsonSource;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Tree.Entry;
 import io.weir.config.parse.Tree.Mapping;
 import io.weir.config.parse.Tree.Scalar;
@@ -29,21 +29,21 @@ public final class Fields {
 
     private final Reading reading;
     private final Mapping mapping;
-    private final Path path;
+    private final ConfigPath path;
     /** In lookup order. */
     private final Set<String> known = new LinkedHashSet<>();
 
-    private final List<String> later = new ArrayList<>();
+    private final List<String> reserved = new ArrayList<>();
     private Map<String, String> earlierNames = Map.of();
 
-    private Fields(Reading reading, Mapping mapping, Path path) {
+    private Fields(Reading reading, Mapping mapping, ConfigPath path) {
         this.reading = reading;
         this.mapping = mapping;
         this.path = path;
     }
 
     /** Anything but a mapping is reported and then treated as an empty mapping. */
-    static Fields of(Reading reading, Tree tree, Path path, String expected) {
+    static Fields of(Reading reading, Tree tree, ConfigPath path, String expected) {
         if (tree instanceof Mapping mapping) {
             return new Fields(reading, mapping, path);
         }
@@ -81,7 +81,7 @@ public final class Fields {
     }
 
     /** The field's path, using the name as written. */
-    private Path at(String field) {
+    private ConfigPath at(String field) {
         return path.field(earlierNames.getOrDefault(field, field));
     }
 
@@ -174,7 +174,7 @@ public final class Fields {
     }
 
     /** The items under {@code field}, which must be a list; none if it is not there. */
-    public <T> List<T> items(String field, String expected, BiFunction<Tree, Path, T> read) {
+    public <T> List<T> items(String field, String expected, BiFunction<Tree, ConfigPath, T> read) {
         Tree tree = tree(field);
         if (tree == null) {
             return List.of();
@@ -238,8 +238,8 @@ public final class Fields {
     }
 
     /** Marks fields as reserved for a future version; they are rejected with that reason. */
-    public Fields later(String... names) {
-        later.addAll(List.of(names));
+    public Fields reserved(String... names) {
+        reserved.addAll(List.of(names));
         return this;
     }
 
@@ -251,7 +251,7 @@ public final class Fields {
                 return;
             }
             Place place = new Place(entry.keyAt(), path.field(name));
-            if (later.contains(name)) {
+            if (reserved.contains(name)) {
                 reading.mistakes().add(place, "is not supported yet", "");
             } else {
                 String message = "is not a known field" + Suggestion.didYouMean(name, known);
@@ -280,13 +280,13 @@ public final class Fields {
     }
 
     /** The mapping at an item of a list. */
-    public Fields item(Tree tree, Path at, String expected) {
+    public Fields item(Tree tree, ConfigPath at, String expected) {
         return of(reading, tree, at, expected);
     }
 
     /** Reads numeric fields with range checks. */
-    public static final class Numbers {
-        private Numbers() {}
+    public static final class NumberFields {
+        private NumberFields() {}
 
         public static int integer(Fields fields, String field, int normal, int from, int to) {
             String expected = "a whole number from " + from + " to " + to;

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Upstream.Health;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -34,13 +34,13 @@ final class HealthReader {
                 fields.child("passive", "a mapping such as { consecutive-failures: 5 }")
                         .map(HealthReader::passive)
                         .orElse(Health.Passive.DEFAULT),
-                Numbers.percent(fields.renamed("panic", "panic-threshold"), "panic-threshold", PANIC_PERCENT));
+                NumberFields.percent(fields.renamed("panic", "panic-threshold"), "panic-threshold", PANIC_PERCENT));
         fields.end();
         return health;
     }
 
     private static Health.Active active(Fields fields) {
-        boolean tcp = fields.value("tcp", Terms::truth, Terms.TRUTH).orElse(false);
+        boolean tcp = fields.value("tcp", Terms::bool, Terms.TRUTH).orElse(false);
         Optional<String> service = GrpcProbeReader.read(fields);
         if ((tcp ? 1 : 0) + (fields.has("path") ? 1 : 0) + (service.isPresent() ? 1 : 0) != 1) {
             fields.mistakes().add(fields.place(), "needs one of path, grpc and tcp: true", "exactly one");
@@ -56,9 +56,9 @@ final class HealthReader {
         if (service.isPresent() && fields.has("status")) {
             fields.mistake("status", "has no effect for a gRPC probe", "");
         }
-        Duration interval = Numbers.duration(fields, "interval", INTERVAL, Duration.ofMillis(50));
+        Duration interval = NumberFields.duration(fields, "interval", INTERVAL, Duration.ofMillis(50));
         Duration normal = TIMEOUT.compareTo(interval) <= 0 ? TIMEOUT : interval;
-        Duration timeout = Numbers.duration(fields, "timeout", normal, Duration.ofMillis(1));
+        Duration timeout = NumberFields.duration(fields, "timeout", normal, Duration.ofMillis(1));
         if (timeout.compareTo(interval) > 0) {
             fields.mistake("timeout", "is longer than the interval", "at most " + Units.duration(interval));
         }
@@ -70,10 +70,10 @@ final class HealthReader {
                 probe,
                 interval,
                 timeout,
-                Numbers.integer(fields, "rise", RISE, 1, 100),
-                Numbers.integer(fields, "fall", FALL, 1, 100),
-                Numbers.integer(fields, "probers", PROBERS, 1, 100));
-        fields.later("type", "port", "body", "headers").end();
+                NumberFields.integer(fields, "rise", RISE, 1, 100),
+                NumberFields.integer(fields, "fall", FALL, 1, 100),
+                NumberFields.integer(fields, "probers", PROBERS, 1, 100));
+        fields.reserved("type", "port", "body", "headers").end();
         return active;
     }
 
@@ -98,9 +98,9 @@ final class HealthReader {
     private static Health.Passive passive(Fields fields) {
         Health.Passive normal = Health.Passive.DEFAULT;
         Health.Passive passive = new Health.Passive(
-                Numbers.integer(fields, "consecutive-failures", normal.consecutiveFailures(), 0, 10_000),
-                Numbers.duration(fields, "ejection", normal.ejection(), Duration.ofMillis(100)));
-        fields.later("success-rate", "latency", "most-ejected").end();
+                NumberFields.integer(fields, "consecutive-failures", normal.consecutiveFailures(), 0, 10_000),
+                NumberFields.duration(fields, "ejection", normal.ejection(), Duration.ofMillis(100)));
+        fields.reserved("success-rate", "latency", "most-ejected").end();
         return passive;
     }
 

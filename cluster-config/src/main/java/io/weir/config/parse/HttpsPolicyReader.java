@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.HttpsPolicy;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import java.time.Duration;
 import java.util.Set;
 
@@ -17,7 +17,7 @@ final class HttpsPolicyReader {
     static HttpsPolicy.Hsts hsts(String name, Fields fields) {
         HttpsPolicy.Hsts hsts = new HttpsPolicy.Hsts(
                 name,
-                Numbers.duration(fields, "max-age", YEAR, Duration.ZERO),
+                NumberFields.duration(fields, "max-age", YEAR, Duration.ZERO),
                 truth(fields, "include-subdomains"),
                 truth(fields, "preload"));
         fields.end();
@@ -29,7 +29,7 @@ final class HttpsPolicyReader {
     }
 
     private static boolean truth(Fields fields, String field) {
-        return fields.value(field, Terms::truth, Terms.TRUTH).orElse(false);
+        return fields.value(field, Terms::bool, Terms.TRUTH).orElse(false);
     }
 
     static HttpsPolicy.Redirect redirect(String name, Fields fields) {
@@ -39,7 +39,7 @@ final class HttpsPolicyReader {
                         "301, 302, 307 or 308")
                 .orElse(STATUS);
         HttpsPolicy.Redirect redirect =
-                new HttpsPolicy.Redirect(name, status, Numbers.integer(fields, "port", PORT, 1, 65_535));
+                new HttpsPolicy.Redirect(name, status, NumberFields.integer(fields, "port", PORT, 1, 65_535));
         fields.end();
         return redirect;
     }

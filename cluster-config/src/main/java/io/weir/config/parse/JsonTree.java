@@ -7,9 +7,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Place.Position;
-import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,9 +29,9 @@ final class JsonTree {
 
     private final JsonParser parser;
     private final Mistakes mistakes;
-    private final ListItems lists;
+    private final ListItemSink lists;
 
-    private JsonTree(JsonParser parser, Mistakes mistakes, ListItems lists) {
+    private JsonTree(JsonParser parser, Mistakes mistakes, ListItemSink lists) {
         this.parser = parser;
         this.mistakes = mistakes;
         this.lists = lists;
@@ -39,17 +39,17 @@ final class JsonTree {
 
     /** Duplicate keys go to {@code mistakes}; the first one counts. */
     static Tree read(String text, Mistakes mistakes) throws SyntaxException {
-        return read(text, mistakes, ListItems.NONE);
+        return read(text, mistakes, ListItemSink.NONE);
     }
 
     /** @param lists receives the items of top-level lists */
-    static Tree read(String text, Mistakes mistakes, ListItems lists) throws SyntaxException {
+    static Tree read(String text, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
         try (JsonParser parser = FACTORY.createParser(text)) {
             JsonTree reader = new JsonTree(parser, mistakes, lists);
             if (parser.nextToken() == null) {
                 return new Tree.Scalar(Position.START, "", Tree.Scalar.Form.NOTHING);
             }
-            Tree tree = reader.value(Path.ROOT);
+            Tree tree = reader.value(ConfigPath.ROOT);
             if (parser.nextToken() != null) {
                 throw new SyntaxException(reader.here(), "there is more text after the top-level value");
             }
@@ -63,7 +63,7 @@ final class JsonTree {
         }
     }
 
-    private Tree value(Path path) throws IOException {
+    private Tree value(ConfigPath path) throws IOException {
         Position at = here();
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
@@ -89,14 +89,14 @@ final class JsonTree {
         return token.isNumeric() ? Tree.Scalar.Form.NUMBER : Tree.Scalar.Form.TEXT;
     }
 
-    private Tree mapping(Position at, Path path) throws IOException {
+    private Tree mapping(Position at, ConfigPath path) throws IOException {
         Map<String, Tree.Entry> entries = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = parser.currentName();
             Position keyAt = here();
-            Path field = path.field(key);
+            ConfigPath field = path.field(key);
             JsonToken token = parser.nextToken();
-            boolean streamed = path == Path.ROOT
+            boolean streamed = path == ConfigPath.ROOT
                     && token == JsonToken.START_ARRAY
                     && !entries.containsKey(key)
                     && lists.takes(key);
@@ -112,10 +112,10 @@ final class JsonTree {
     }
 
     /** Streams the items of a list. */
-    private Tree items(String key, Path path) throws IOException {
+    private Tree items(String key, ConfigPath path) throws IOException {
         Position at = here();
         for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
-            Path item = path.item(i);
+            ConfigPath item = path.item(i);
             int offset = (int) parser.currentTokenLocation().getCharOffset();
             lists.take(key, value(item), item, offset);
         }

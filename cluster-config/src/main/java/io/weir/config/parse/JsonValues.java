@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class JsonValues {
     }
 
     /** As JSON on one line, members in their order. */
-    public static String text(Tree tree, Path path, Mistakes mistakes) {
+    public static String text(Tree tree, ConfigPath path, Mistakes mistakes) {
         try {
             return MAPPER.writeValueAsString(new JsonValues(mistakes).value(tree, path));
         } catch (JsonProcessingException e) {
@@ -63,7 +63,7 @@ public final class JsonValues {
         node.forEach(child -> texts(child, texts));
     }
 
-    private JsonNode value(Tree tree, Path path) {
+    private JsonNode value(Tree tree, ConfigPath path) {
         if (tree instanceof Tree.Mapping mapping) {
             ObjectNode object = NODES.objectNode();
             mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
@@ -79,7 +79,7 @@ public final class JsonValues {
         return value((Tree.Scalar) tree, path);
     }
 
-    private JsonNode value(Tree.Scalar scalar, Path path) {
+    private JsonNode value(Tree.Scalar scalar, ConfigPath path) {
         return switch (scalar.form()) {
             case TEXT -> NODES.textNode(scalar.text());
             case NOTHING -> NODES.nullNode();
@@ -88,7 +88,7 @@ public final class JsonValues {
         };
     }
 
-    private JsonNode truth(Tree.Scalar scalar, Path path) {
+    private JsonNode truth(Tree.Scalar scalar, ConfigPath path) {
         boolean yes = scalar.text().equals("true");
         if (!yes && !scalar.text().equals("false")) {
             mistakes.add(new Place(scalar.at(), path), "is " + scalar.kind(), "true or false; a text in quotes");
@@ -96,7 +96,7 @@ public final class JsonValues {
         return NODES.booleanNode(yes);
     }
 
-    private JsonNode number(Tree.Scalar scalar, Path path) {
+    private JsonNode number(Tree.Scalar scalar, ConfigPath path) {
         String text = scalar.text();
         if (!NUMBER.matcher(text).matches()) {
             mistakes.add(new Place(scalar.at(), path), "is " + scalar.kind(), "a JSON number; a text in quotes");

@@ -30,11 +30,11 @@ final class JwtReader {
     private JwtReader() {}
 
     static Optional<Credential> read(Fields fields) {
-        String issuer = fields.required("issuer", Terms::fieldText, ISSUER, "");
+        String issuer = fields.required("issuer", Terms::nonEmptyHeaderValue, ISSUER, "");
         TokenKeys keys = keys(fields, issuer);
         Credential.Jwt jwt = new Credential.Jwt(
                 issuer,
-                fields.oneOrMore("audience", AUDIENCE, Terms::fieldText),
+                fields.oneOrMore("audience", AUDIENCE, Terms::nonEmptyHeaderValue),
                 keys,
                 algorithms(fields, keys),
                 fields.value("leeway", JwtReader::leeway, "a duration of at most 5m")
@@ -106,9 +106,9 @@ final class JwtReader {
 
     static Optional<TokenPlace> place(Fields fields) {
         Optional<TokenPlace> header =
-                fields.value("header", Terms::field, Terms.FIELD).map(name -> new TokenPlace(Place.HEADER, name));
-        Optional<TokenPlace> cookie =
-                fields.value("cookie", Terms::field, "a cookie's name").map(name -> new TokenPlace(Place.COOKIE, name));
+                fields.value("header", Terms::headerName, Terms.FIELD).map(name -> new TokenPlace(Place.HEADER, name));
+        Optional<TokenPlace> cookie = fields.value("cookie", Terms::headerName, "a cookie's name")
+                .map(name -> new TokenPlace(Place.COOKIE, name));
         Optional<TokenPlace> query = fields.value("query", Terms::queryName, "a query parameter's name")
                 .map(name -> new TokenPlace(Place.QUERY, name));
         fields.end();
@@ -124,9 +124,9 @@ final class JwtReader {
         Optional<Fields> consumer = fields.child("consumer", "{ claim: NAME, required: true }");
         String claim = consumer.flatMap(child -> child.value("claim", Terms::claim, CLAIM))
                 .orElse(usual.consumer());
-        boolean required = consumer.flatMap(child -> child.value("required", Terms::truth, Terms.TRUTH))
+        boolean required = consumer.flatMap(child -> child.value("required", Terms::bool, Terms.TRUTH))
                 .orElse(false);
-        boolean byName = consumer.flatMap(child -> child.value("by-name", Terms::truth, Terms.TRUTH))
+        boolean byName = consumer.flatMap(child -> child.value("by-name", Terms::bool, Terms.TRUTH))
                 .orElse(true);
         consumer.ifPresent(Fields::end);
         return new ClaimMapping(

@@ -11,8 +11,8 @@ import io.weir.config.model.Listener.ListenerTls.Client;
 import io.weir.config.model.Listener.ListenerTls.Mode;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.TlsProfile;
-import io.weir.config.parse.Fields.Numbers;
-import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.Reading.NameRegistry;
 import io.weir.config.parse.UpstreamReader.ProxyProtocolReader;
 import io.weir.config.parse.UpstreamReader.UpstreamTlsReader;
 import java.time.Duration;
@@ -27,7 +27,7 @@ final class ListenerReader {
 
     static Listener read(Fields fields) {
         Reading reading = fields.reading();
-        String name = reading.names().declare(Names.Kind.LISTENER, fields);
+        String name = reading.names().declare(NameRegistry.Kind.LISTENER, fields);
         HostPort address = fields.required(
                 "address", text -> Terms.hostPort(text, 0), "host:port, e.g. 0.0.0.0:8080", new HostPort("", 0));
         Optional<Fields> limits = fields.child("limits", "a mapping such as { head: 32KiB }");
@@ -47,7 +47,7 @@ final class ListenerReader {
                 tcp,
                 ProxyProtocolReader.accepts(fields),
                 ProtocolsReader.plain(fields));
-        fields.later("http2", "roles").end();
+        fields.reserved("http2", "roles").end();
         reading.checks().listener(listener, fields.place("address"));
         reading.checks().tcp().listener(listener, fields.place("tcp"));
         return listener;
@@ -56,11 +56,11 @@ final class ListenerReader {
     private static ListenerLimits limits(Fields fields) {
         ListenerLimits normal = ListenerLimits.DEFAULT;
         ListenerLimits limits = new ListenerLimits(
-                Math.toIntExact(Numbers.size(fields, "head", normal.headBytes(), 1024, 1024 * 1024)),
-                Numbers.integer(fields, "fields", normal.fields(), 1, 10_000),
-                Numbers.size(fields, "body", normal.bodyBytes(), 0, 1L << 50),
-                Numbers.integer(fields, "connections", normal.connections(), 0, 10_000_000),
-                Numbers.integer(fields, "streams", normal.streams(), 1, 100_000),
+                Math.toIntExact(NumberFields.size(fields, "head", normal.headBytes(), 1024, 1024 * 1024)),
+                NumberFields.integer(fields, "fields", normal.fields(), 1, 10_000),
+                NumberFields.size(fields, "body", normal.bodyBytes(), 0, 1L << 50),
+                NumberFields.integer(fields, "connections", normal.connections(), 0, 10_000_000),
+                NumberFields.integer(fields, "streams", normal.streams(), 1, 100_000),
                 AddressLimitsReader.read(fields));
         fields.end();
         return limits;
@@ -70,9 +70,9 @@ final class ListenerReader {
         ListenerTimeouts normal = ListenerTimeouts.DEFAULT;
         Duration least = Duration.ofMillis(1);
         ListenerTimeouts timeouts = new ListenerTimeouts(
-                Numbers.duration(fields, "head", normal.head(), least),
-                Numbers.duration(fields, "idle", normal.idle(), least),
-                Numbers.duration(fields, "body", normal.body(), least));
+                NumberFields.duration(fields, "head", normal.head(), least),
+                NumberFields.duration(fields, "idle", normal.idle(), least),
+                NumberFields.duration(fields, "body", normal.body(), least));
         fields.end();
         return timeouts;
     }
@@ -87,10 +87,10 @@ final class ListenerReader {
 
         /** @param fields of the listener's {@code limits} */
         static PerAddress read(Fields fields) {
-            int connections = Numbers.integer(fields, "connections-per-address", 0, 0, 10_000_000);
+            int connections = NumberFields.integer(fields, "connections-per-address", 0, 0, 10_000_000);
             double rate = fields.value("new-connections-per-address", AddressLimitsReader::rate, RATE)
                     .orElse(0.0);
-            int burst = Numbers.integer(fields, "new-connections-burst", usualBurst(rate), 1, MAX_BURST);
+            int burst = NumberFields.integer(fields, "new-connections-burst", defaultBurst(rate), 1, MAX_BURST);
             if (fields.has("new-connections-burst") && !fields.has("new-connections-per-address")) {
                 String message = "has no effect without new-connections-per-address";
                 fields.mistake("new-connections-burst", message, "both, or none");
@@ -103,7 +103,7 @@ final class ListenerReader {
         }
 
         /** One second's worth of connections, at least one. */
-        private static int usualBurst(double perSecond) {
+        private static int defaultBurst(double perSecond) {
             return (int) Math.min(MAX_BURST, RateLimitReader.defaultBurst(perSecond));
         }
     }
@@ -122,7 +122,9 @@ final class ListenerReader {
         private static ListenerTcp tcp(Fields fields) {
             ListenerTcp tcp =
                     new ListenerTcp(byName(fields), fields.value("to", Terms::name, "the name of an upstream"));
-            tcp.to().ifPresent(name -> fields.reading().names().use(Names.Kind.UPSTREAM, name, fields.place("to")));
+            tcp.to()
+                    .ifPresent(
+                            name -> fields.reading().names().use(NameRegistry.Kind.UPSTREAM, name, fields.place("to")));
             if (!fields.has("to") && !fields.has("sni")) {
                 fields.missing("to", "the name of an upstream, or sni");
             } else if (fields.has("sni")
@@ -146,7 +148,7 @@ final class ListenerReader {
                 } else if (byName.putIfAbsent(name.get(), upstream) != null) {
                     mistakes.add(place, "appears twice", "each name once");
                 } else {
-                    fields.reading().names().use(Names.Kind.UPSTREAM, upstream, place);
+                    fields.reading().names().use(NameRegistry.Kind.UPSTREAM, upstream, place);
                 }
             });
             return byName;
@@ -196,7 +198,7 @@ final class ListenerReader {
             ListenerTls tls = new ListenerTls(
                     certificates,
                     standard(fields, certificates),
-                    fields.value("strict-sni", Terms::truth, Terms.TRUTH).orElse(false),
+                    fields.value("strict-sni", Terms::bool, Terms.TRUTH).orElse(false),
                     fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
                             .orElse(TlsProfile.INTERMEDIATE),
                     ProtocolsReader.tls(fields),
@@ -209,8 +211,8 @@ final class ListenerReader {
         private static List<String> certificates(Fields fields) {
             List<String> names =
                     RouteReader.distinct(fields, "certificates", "the name of one of certificates", Terms::name);
-            names.forEach(
-                    name -> fields.reading().names().use(Names.Kind.CERTIFICATE, name, fields.place("certificates")));
+            names.forEach(name ->
+                    fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, name, fields.place("certificates")));
             if (!fields.has("certificates")) {
                 fields.missing("certificates", "a list of names of certificates");
             } else if (names.isEmpty()) {
@@ -233,7 +235,7 @@ final class ListenerReader {
                     fields.required("trust", Terms::secretRef, Terms.SECRET, NOWHERE),
                     fields.required("mode", ListenerTlsReader::mode, "optional or required", Mode.REQUIRED),
                     fields.value("crl", Terms::secretRef, Terms.SECRET),
-                    fields.value("forward", Terms::truth, Terms.TRUTH).orElse(false));
+                    fields.value("forward", Terms::bool, Terms.TRUTH).orElse(false));
             fields.end();
             return client;
         }

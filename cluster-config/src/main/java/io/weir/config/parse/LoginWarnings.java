@@ -26,7 +26,7 @@ final class LoginWarnings {
     /** Per policy; a configuration may have ten thousand hosts. */
     private static final int MAX_HOSTS = 100;
 
-    private record Taker(String name, String path, List<String> policies) {}
+    private record CallbackRoute(String name, String path, List<String> policies) {}
 
     private record Login(String policy, Credential.Oidc oidc) {
         /** Issuer and client id determine how cookies are sealed. */
@@ -36,7 +36,7 @@ final class LoginWarnings {
     }
 
     private final Map<String, List<Login>> logins = new LinkedHashMap<>();
-    private final Map<String, List<Taker>> takers = new LinkedHashMap<>();
+    private final Map<String, List<CallbackRoute>> routesByHost = new LinkedHashMap<>();
     private final List<Warnings.Warning> found = new ArrayList<>();
 
     private LoginWarnings(GatewayConfig document) {
@@ -70,7 +70,7 @@ final class LoginWarnings {
                 && match.headers().isEmpty()
                 && match.query().isEmpty();
         if (takesBrowsers) {
-            add(match.hosts(), new Taker("route \"" + route.name() + "\"", match.path(), route.policies()));
+            add(match.hosts(), new CallbackRoute("route \"" + route.name() + "\"", match.path(), route.policies()));
         }
     }
 
@@ -80,20 +80,21 @@ final class LoginWarnings {
                         api.versions().stream().filter(Api.Version::isDefault).flatMap(one -> one.policies().stream()))
                 .toList();
         String path = api.path().endsWith("/") ? api.path() + "**" : api.path() + "/**";
-        add(api.hosts(), new Taker("api \"" + api.name() + "\"", path, policies));
+        add(api.hosts(), new CallbackRoute("api \"" + api.name() + "\"", path, policies));
     }
 
-    private void add(List<String> hosts, Taker taker) {
+    private void add(List<String> hosts, CallbackRoute taker) {
         for (String host : hosts.isEmpty() ? List.of(EVERY_HOST) : hosts) {
-            takers.computeIfAbsent(host.toLowerCase(Locale.ROOT), any -> new ArrayList<>())
+            routesByHost
+                    .computeIfAbsent(host.toLowerCase(Locale.ROOT), any -> new ArrayList<>())
                     .add(taker);
         }
     }
 
     private void check(Login login) {
-        Map<String, Taker> hosts = hosts(login.policy);
-        for (Map.Entry<String, Taker> host : hosts.entrySet()) {
-            Optional<Taker> back = taker(host.getKey(), login.oidc.callback());
+        Map<String, CallbackRoute> hosts = hosts(login.policy);
+        for (Map.Entry<String, CallbackRoute> host : hosts.entrySet()) {
+            Optional<CallbackRoute> back = findRoute(host.getKey(), login.oidc.callback());
             if (back.filter(taker -> ends(taker, login)).isEmpty()) {
                 callback(login, host.getKey(), host.getValue(), back);
                 break;
@@ -109,16 +110,16 @@ final class LoginWarnings {
     }
 
     /** The hosts where the policy is used, each with its first route. */
-    private Map<String, Taker> hosts(String policy) {
-        Map<String, Taker> hosts = new LinkedHashMap<>();
-        takers.forEach((host, those) -> those.stream()
+    private Map<String, CallbackRoute> hosts(String policy) {
+        Map<String, CallbackRoute> hosts = new LinkedHashMap<>();
+        routesByHost.forEach((host, those) -> those.stream()
                 .filter(taker -> taker.policies.contains(policy) && hosts.size() < MAX_HOSTS)
                 .findFirst()
                 .ifPresent(taker -> hosts.put(host, taker)));
         return hosts;
     }
 
-    private boolean ends(Taker taker, Login login) {
+    private boolean ends(CallbackRoute taker, Login login) {
         return taker.policies.stream()
                 .flatMap(name -> logins.getOrDefault(name, List.of()).stream())
                 .anyMatch(other -> login.isSameClient(other.oidc)
@@ -127,21 +128,21 @@ final class LoginWarnings {
     }
 
     /** Matches as the router does: by host, from exact to catch-all, then by path. */
-    private Optional<Taker> taker(String host, String path) {
+    private Optional<CallbackRoute> findRoute(String host, String path) {
         Set<String> names = new LinkedHashSet<>(List.of(host));
         for (int dot = host.indexOf('.'); dot >= 0; dot = host.indexOf('.', dot + 1)) {
             names.add("*" + host.substring(dot));
         }
         names.add(EVERY_HOST);
         return names.stream()
-                .flatMap(name -> takers.getOrDefault(name, List.of()).stream()
-                        .filter(taker -> takes(taker.path, path))
-                        .max(Comparator.comparing(taker -> definite(taker.path)))
+                .flatMap(name -> routesByHost.getOrDefault(name, List.of()).stream()
+                        .filter(taker -> matches(taker.path, path))
+                        .max(Comparator.comparing(taker -> specificityKey(taker.path)))
                         .stream())
                 .findFirst();
     }
 
-    private static boolean takes(String pattern, String path) {
+    private static boolean matches(String pattern, String path) {
         boolean open = pattern.endsWith("/**");
         String[] wanted = (open ? pattern.substring(0, pattern.length() - 3) : pattern).split("/", -1);
         String[] given = path.split("/", -1);
@@ -157,7 +158,7 @@ final class LoginWarnings {
     }
 
     /** A sort key by segment: of two matching patterns, the more specific has the greater key. */
-    private static String definite(String pattern) {
+    private static String specificityKey(String pattern) {
         StringBuilder order = new StringBuilder();
         for (String segment : pattern.substring(1).split("/", -1)) {
             order.append(segment.equals("**") ? '0' : segment.startsWith("{") ? '1' : '2');
@@ -165,7 +166,7 @@ final class LoginWarnings {
         return order.toString();
     }
 
-    private void callback(Login login, String host, Taker own, Optional<Taker> back) {
+    private void callback(Login login, String host, CallbackRoute own, Optional<CallbackRoute> back) {
         String callback = login.oidc.callback();
         String where = host.isEmpty() ? "" : " on " + host;
         String taken = back.map(taker -> "is matched by " + taker.name + ", which does not have the policy")
@@ -207,7 +208,7 @@ final class LoginWarnings {
         return login.oidc.session().cookie().equals(other.oidc.session().cookie());
     }
 
-    private static boolean meet(Map<String, Taker> some, Map<String, Taker> others) {
+    private static boolean meet(Map<String, CallbackRoute> some, Map<String, CallbackRoute> others) {
         return some.keySet().stream()
                 .anyMatch(one -> others.keySet().stream().anyMatch(other -> covers(one, other) || covers(other, one)));
     }

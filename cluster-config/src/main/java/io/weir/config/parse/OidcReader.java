@@ -52,7 +52,7 @@ final class OidcReader {
         Credential.Oidc oidc = new Credential.Oidc(
                 issuer,
                 keys,
-                fields.required("client-id", Terms::fieldText, "the gateway's client id at the provider", ""),
+                fields.required("client-id", Terms::nonEmptyHeaderValue, "the gateway's client id at the provider", ""),
                 fields.required("client-secret", Terms::secretRef, Terms.SECRET, NOTHING),
                 scopes(fields),
                 parameters(fields),
@@ -116,7 +116,7 @@ final class OidcReader {
         return fields.child("session", "{ cookie: NAME, lifetime: 8h, idle: 30m, refresh: 10m }")
                 .map(child -> {
                     Credential.Session session = new Credential.Session(
-                            child.value("cookie", Terms::field, "a cookie's name")
+                            child.value("cookie", Terms::headerName, "a cookie's name")
                                     .orElse(usual.cookie()),
                             child.value("lifetime", OidcReader::time, "a duration from 1m to 30d")
                                     .orElse(usual.lifetime()),

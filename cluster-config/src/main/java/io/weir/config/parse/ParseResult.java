@@ -31,7 +31,7 @@ public record ParseResult(Optional<GatewayConfig> document, List<Mistake> mistak
         return new ParseResult(document.map(change), mistakes, policies);
     }
 
-    static ParseResult wrong(List<Mistake> mistakes) {
+    static ParseResult invalid(List<Mistake> mistakes) {
         return new ParseResult(Optional.empty(), mistakes, Map.of());
     }
 
@@ -54,7 +54,7 @@ public record ParseResult(Optional<GatewayConfig> document, List<Mistake> mistak
     public record Mistake(String file, int line, int column, String path, String message, String expected) {
         /** Redacts passwords in URLs. */
         public Mistake {
-            message = WebAddresses.withoutUser(message);
+            message = WebAddresses.redactUserInfo(message);
         }
 
         /** {@code file:line:column: path: message (expected ...)}. */

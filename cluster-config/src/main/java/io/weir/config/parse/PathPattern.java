@@ -87,13 +87,13 @@ record PathPattern(String text, String literal, Set<String> parameters) {
             return "has '{', '}' or '*' within the segment \"" + segment
                     + "\"; parameters and wildcards must be whole segments";
         }
-        return isSpelledWell(segment)
+        return hasValidCharacters(segment)
                 ? ""
                 : "has a character that must be percent-encoded (in capitals) in \"" + segment + "\"";
     }
 
     /** Character by character: a regular expression would need a stack as deep as the text is long. */
-    private static boolean isSpelledWell(String segment) {
+    private static boolean hasValidCharacters(String segment) {
         for (int i = 0; i < segment.length(); i++) {
             char c = segment.charAt(i);
             boolean letter = c >= 'A' && c <= 'Z' || c >= 'a' && c <= 'z' || c >= '0' && c <= '9';
@@ -111,7 +111,7 @@ record PathPattern(String text, String literal, Set<String> parameters) {
     }
 
     /** Whether it matches any suffix. */
-    boolean isOpen() {
+    boolean isPrefix() {
         return text.endsWith("/**");
     }
 

@@ -3,9 +3,9 @@ package io.weir.config.parse;
 import org.jspecify.annotations.Nullable;
 
 /** A location in the configuration: text position and field path. */
-public record Place(Position at, Path path) {
+public record Place(Position at, ConfigPath path) {
     /** For items reused from an earlier text. An error there is located by a full parse. */
-    static final Place NOWHERE = new Place(Position.START, Path.ROOT);
+    static final Place NOWHERE = new Place(Position.START, ConfigPath.ROOT);
 
     /** A 1-based position in a text. */
     record Position(int line, int column) {
@@ -13,25 +13,25 @@ public record Place(Position at, Path path) {
     }
 
     /** A field's path, e.g. {@code upstreams[2].timeouts.connect}. Formatted only when an error needs it. */
-    public static final class Path {
-        static final Path ROOT = new Path(null, "", -1);
+    public static final class ConfigPath {
+        static final ConfigPath ROOT = new ConfigPath(null, "", -1);
 
-        private final @Nullable Path parent;
+        private final @Nullable ConfigPath parent;
         private final String name;
         private final int index;
 
-        private Path(@Nullable Path parent, String name, int index) {
+        private ConfigPath(@Nullable ConfigPath parent, String name, int index) {
             this.parent = parent;
             this.name = name;
             this.index = index;
         }
 
-        public Path field(String field) {
-            return new Path(this, field, -1);
+        public ConfigPath field(String field) {
+            return new ConfigPath(this, field, -1);
         }
 
-        public Path item(int position) {
-            return new Path(this, "", position);
+        public ConfigPath item(int position) {
+            return new ConfigPath(this, "", position);
         }
 
         @Override

@@ -24,7 +24,7 @@ final class RateLimitReader {
                 .value("on-owner-unavailable", RateLimitReader::whenLost, "share, deny or allow")
                 .orElse(Policy.WhenOwnerLost.SHARE);
         Map<String, Policy.Quota> plans = plans(fields);
-        fields.later("window", "calendar", "algorithm", "cost").end();
+        fields.reserved("window", "calendar", "algorithm", "cost").end();
         return new Policy.RateLimit(name, key, quota.ratePerSecond(), quota.burst(), lost, plans);
     }
 

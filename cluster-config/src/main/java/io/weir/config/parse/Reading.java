@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.EnumNames;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Place.Position;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -15,38 +15,38 @@ import java.util.Set;
  *
  * @param observer is notified of field lookups
  */
-record Reading(Mistakes mistakes, Names names, CrossChecks checks, Observer observer) {
+record Reading(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observer observer) {
     static Reading of(String fileName) {
         return of(new Mistakes(fileName), Observer.NONE);
     }
 
     static Reading of(Mistakes mistakes, Observer observer) {
-        return new Reading(mistakes, new Names(mistakes), new CrossChecks(mistakes), observer);
+        return new Reading(mistakes, new NameRegistry(mistakes), new CrossChecks(mistakes), observer);
     }
 
     interface Observer {
         Observer NONE = new Observer() {
             @Override
-            public void asked(Path mapping, String field) {}
+            public void asked(ConfigPath mapping, String field) {}
 
             @Override
-            public void renamed(Path mapping, String earlier, String now) {}
+            public void renamed(ConfigPath mapping, String earlier, String now) {}
 
             @Override
-            public void read(Path mapping, Set<String> known) {}
+            public void read(ConfigPath mapping, Set<String> known) {}
         };
 
         /** Called when a reader tests for a field. */
-        void asked(Path mapping, String field);
+        void asked(ConfigPath mapping, String field);
 
-        void renamed(Path mapping, String earlier, String now);
+        void renamed(ConfigPath mapping, String earlier, String now);
 
         /** @param known the fields that the mapping may have; more may be added later */
-        void read(Path mapping, Set<String> known);
+        void read(ConfigPath mapping, Set<String> known);
     }
 
     /** Tracks the names that a configuration declares and references. */
-    static final class Names {
+    static final class NameRegistry {
         enum Kind {
             LISTENER,
             UPSTREAM,
@@ -68,7 +68,7 @@ record Reading(Mistakes mistakes, Names names, CrossChecks checks, Observer obse
         private final List<Use> uses = new ArrayList<>();
         private final Map<Object, Object> once = new HashMap<>();
 
-        Names(Mistakes mistakes) {
+        NameRegistry(Mistakes mistakes) {
             this.mistakes = mistakes;
         }
 

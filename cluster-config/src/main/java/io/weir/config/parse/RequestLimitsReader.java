@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.ProtectionPolicy.RequestLimits;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,10 +23,10 @@ final class RequestLimitsReader {
         List<String> types = fields.oneOrMore("content-types", TYPE, RequestLimitsReader::type);
         RequestLimits limits = new RequestLimits(
                 name,
-                Numbers.size(fields, "body", 0, 1, MAX_BODY),
-                Math.toIntExact(Numbers.size(fields, "uri", 0, 1, MAX_URI)),
+                NumberFields.size(fields, "body", 0, 1, MAX_BODY),
+                Math.toIntExact(NumberFields.size(fields, "uri", 0, 1, MAX_URI)),
                 types,
-                fields.value("require-content-type", Terms::truth, Terms.TRUTH).orElse(!types.isEmpty()));
+                fields.value("require-content-type", Terms::bool, Terms.TRUTH).orElse(!types.isEmpty()));
         fields.end();
         if (fields.isEmptyList("content-types")) {
             fields.mistake("content-types", "is empty", "at least one media type, or omit the field");

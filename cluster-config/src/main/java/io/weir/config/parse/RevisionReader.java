@@ -20,7 +20,7 @@ public final class RevisionReader {
     private static final int MIN_LENGTH = 128 * 1024;
 
     private final int minLength;
-    private volatile ReadText last = ReadText.NONE;
+    private volatile ParsedText last = ParsedText.NONE;
 
     public RevisionReader() {
         this(MIN_LENGTH);
@@ -35,31 +35,31 @@ public final class RevisionReader {
         if (text.length() < minLength || text.length() > DocumentReader.MAX_CHARACTERS || !hasPlainOffsets(text)) {
             return DocumentReader.read(text, fileName).with(document -> SharedItems.of(live, document));
         }
-        ReadText before = last;
-        Optional<ReadText> changed =
+        ParsedText before = last;
+        Optional<ParsedText> changed =
                 before.starts().isEmpty() ? Optional.empty() : change(before, text, fileName, live);
         if (changed.isPresent()) {
             last = changed.get();
             return ParseResult.of(last.document());
         }
-        last = ReadText.NONE; // frees its memory
+        last = ParsedText.NONE; // frees its memory
         Reading reading = Reading.of(fileName);
         DocumentLists lists = new DocumentLists(reading, HeapGuard.start());
         ParseResult result =
                 DocumentReader.read(text, fileName, reading, lists).with(document -> SharedItems.of(live, document));
-        result.document().ifPresent(document -> last = new ReadText(text, document, lists.starts()));
+        result.document().ifPresent(document -> last = new ParsedText(text, document, lists.starts()));
         return result;
     }
 
     /** Empty if a full parse is needed, which also locates any errors. */
-    private static Optional<ReadText> change(ReadText before, String text, String fileName, GatewayConfig live) {
-        ReadText.Shortened shortened = before.shorten(text);
+    private static Optional<ParsedText> change(ParsedText before, String text, String fileName, GatewayConfig live) {
+        ParsedText.Shortened shortened = before.shorten(text);
         Reading reading = Reading.of(fileName);
         DocumentLists lists = new DocumentLists(reading, HeapGuard.start(), before, shortened.runs());
         return DocumentReader.read(shortened.text(), fileName, reading, lists)
                 .document()
                 .filter(document -> lists.isWhole())
-                .map(document -> new ReadText(text, SharedItems.of(live, document), lists.starts()));
+                .map(document -> new ParsedText(text, SharedItems.of(live, document), lists.starts()));
     }
 
     /** YAML parsers count code points, and a directive changes the meaning of the whole text. */
@@ -73,9 +73,9 @@ public final class RevisionReader {
      *
      * @param starts the character offset of each list item
      */
-    record ReadText(String text, GatewayConfig document, Map<String, int[]> starts) {
+    record ParsedText(String text, GatewayConfig document, Map<String, int[]> starts) {
         private static final int BLOCK = 1024;
-        static final ReadText NONE = new ReadText("", GatewayConfig.EMPTY, Map.of());
+        static final ParsedText NONE = new ParsedText("", GatewayConfig.EMPTY, Map.of());
 
         /**
          * A run of unchanged items omitted from the new text.

@@ -54,10 +54,10 @@ final class RewriteChecks {
     /** Checks that the policy's template variables are available. */
     void variables(Policy policy) {
         String owner = "\"" + policy.name() + "\"";
-        policy.variables().forEach(variable -> known(owner, variable));
+        policy.variables().forEach(variable -> checkAvailable(owner, variable));
     }
 
-    private void known(String owner, Variable variable) {
+    private void checkAvailable(String owner, Variable variable) {
         String asks = owner + " uses {" + variable + "}, but ";
         Variable.Kind kind = variable.kind();
         if (kind == Variable.Kind.PATH && !parameters.contains(variable.name())) {

@@ -7,7 +7,7 @@ import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
-import io.weir.config.parse.EditedHead.How;
+import io.weir.config.parse.EditedHead.EditKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class RewriteReader {
         Optional<String> method = fields.value("method", RewriteReader::method, METHOD);
         RequestEdits edits = new RequestEdits(
                 method, path(fields), TemplateEditsReader.query(fields), TemplateEditsReader.requestFields(fields));
-        fields.later("body", "when").end();
+        fields.reserved("body", "when").end();
         if (fields.isEmpty()) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "method, path, query or headers");
         }
@@ -78,12 +78,12 @@ public final class RewriteReader {
         if (text.chars().anyMatch(c -> c == '{' || c == '}' || c == '*')) {
             return "has '{', '}' or '*', which must be percent-encoded";
         }
-        boolean goesOnWell = path.parts().stream().allMatch(RewriteReader::goesOnWell);
+        boolean goesOnWell = path.parts().stream().allMatch(RewriteReader::isSafeInPath);
         return goesOnWell ? PathPattern.reason(text) : "has a default for {path.**} that is not a path";
     }
 
     /** Variables that span several segments are not encoded when expanded. */
-    private static boolean goesOnWell(Template.Part part) {
+    private static boolean isSafeInPath(Template.Part part) {
         return !(part instanceof Template.Filled filled)
                 || filled.variable().kind() != Variable.Kind.PATH_REST
                 || filled.otherwise()
@@ -111,7 +111,7 @@ public final class RewriteReader {
                 fields.child("when", WHEN).map(RewriteReader::when).orElse(List.of());
         Optional<Integer> status = fields.value("status", RewriteReader::status, STATUS);
         TemplateEdits headers = TemplateEditsReader.answerFields(fields);
-        fields.later("body").end();
+        fields.reserved("body").end();
         if (!fields.has("status") && !fields.has("headers")) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "status or headers");
         }
@@ -176,8 +176,8 @@ public final class RewriteReader {
         private TemplateEdits edits() {
             List<String> remove =
                     head == null ? fields.words("remove", PARAMETER, Terms::queryName) : head.removed(fields);
-            TemplateEdits edits =
-                    new TemplateEdits(remove, renamed(), templates("set", How.SET), templates("add", How.ADD));
+            TemplateEdits edits = new TemplateEdits(
+                    remove, renamed(), templates("set", EditKind.SET), templates("add", EditKind.ADD));
             fields.end();
             return edits;
         }
@@ -187,10 +187,10 @@ public final class RewriteReader {
         }
 
         private Optional<String> name(String text) {
-            return head == null ? Terms.queryName(text) : Terms.field(text);
+            return head == null ? Terms.queryName(text) : Terms.headerName(text);
         }
 
-        private boolean mayEdit(How how, String name, Place place) {
+        private boolean mayEdit(EditKind how, String name, Place place) {
             return head == null || head.allows(how, name, mistakes(), place);
         }
 
@@ -204,7 +204,7 @@ public final class RewriteReader {
             Map<String, String> seen = new TreeMap<>();
             List<String> targets = new ArrayList<>();
             fields.pairs("rename", "a mapping of old names to new ones", (name, value, place) -> {
-                if (isGood(How.RENAME, name, place) && isNew(name, seen, place)) {
+                if (isGood(EditKind.RENAME, name, place) && isNew(name, seen, place)) {
                     if (name(value).isEmpty()) {
                         mistakes().add(place, "is renamed to an invalid name", names());
                     } else if (head == EditedHead.REQUEST && plain(name).equals("cookie")) {
@@ -215,7 +215,7 @@ public final class RewriteReader {
                                         place,
                                         "is renamed to a name that is taken",
                                         "unique new names that differ from the old ones");
-                    } else if (mayEdit(How.RENAME, value, place)) {
+                    } else if (mayEdit(EditKind.RENAME, value, place)) {
                         targets.add(plain(value));
                         renamed.put(name, value);
                     }
@@ -224,20 +224,20 @@ public final class RewriteReader {
             return renamed;
         }
 
-        private Map<String, Template> templates(String field, How how) {
+        private Map<String, Template> templates(String field, EditKind how) {
             Map<String, Template> templates = new LinkedHashMap<>();
             Map<String, String> seen = new TreeMap<>();
             fields.pairs(field, "a mapping of names to values", (name, value, place) -> {
                 if (isGood(how, name, place) && isNew(name, seen, place)) {
                     TemplateReader.read(mistakes(), place, value, head == EditedHead.BACKENDS_ANSWER)
-                            .filter(template -> lands(template, place))
+                            .filter(template -> checkLiterals(template, place))
                             .ifPresent(template -> templates.put(name, template));
                 }
             });
             return templates;
         }
 
-        private boolean isGood(How how, String name, Place place) {
+        private boolean isGood(EditKind how, String name, Place place) {
             if (name(name).isEmpty()) {
                 mistakes().add(place, "is not a name that can be edited", names());
                 return false;
@@ -254,9 +254,9 @@ public final class RewriteReader {
         }
 
         /** The literal parts must be valid in a header value. */
-        private boolean lands(Template template, Place place) {
+        private boolean checkLiterals(Template template, Place place) {
             boolean good = head == null
-                    || Terms.fieldValue(filled(template, UnaryOperator.identity()))
+                    || Terms.headerValue(filled(template, UnaryOperator.identity()))
                             .isPresent();
             if (!good) {
                 mistakes().add(place, "has an invalid header value", Terms.VALUE);

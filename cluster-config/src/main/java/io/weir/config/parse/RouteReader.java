@@ -4,9 +4,9 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.config.parse.Fields.Numbers;
-import io.weir.config.parse.Place.Path;
-import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.Reading.NameRegistry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,7 +24,7 @@ final class RouteReader {
     private RouteReader() {}
 
     static Route read(Fields fields) {
-        String name = fields.reading().names().declare(Names.Kind.ROUTE, fields);
+        String name = fields.reading().names().declare(NameRegistry.Kind.ROUTE, fields);
         Optional<Fields> matching = fields.child("match", "a mapping such as { path: /search }");
         if (!fields.has("match")) {
             fields.missing("match", "a mapping such as { path: /search }");
@@ -47,22 +47,23 @@ final class RouteReader {
                 rewrite,
                 FieldEditsReader.read(fields, "request-headers", EditedHead.REQUEST),
                 FieldEditsReader.read(fields, "response-headers", EditedHead.ANSWER));
-        fields.later("timeouts", "retry", "cache", "mirror", "priority", "cors", "hedge", "metadata")
+        fields.reserved("timeouts", "retry", "cache", "mirror", "priority", "cors", "hedge", "metadata")
                 .end();
         fields.reading().checks().route(route, fields.place("policies"), fields.place());
         return route;
     }
 
     /** Registers a reused route for the cross-checks, as {@link #read} would. */
-    static void again(Reading reading, Route route) {
-        Names names = reading.names();
-        names.declare(Names.Kind.ROUTE, route.name(), Place.NOWHERE);
-        route.match().listeners().forEach(name -> names.use(Names.Kind.LISTENER, name, Place.NOWHERE));
-        route.policies().forEach(name -> names.use(Names.Kind.POLICY, name, Place.NOWHERE));
+    static void registerReused(Reading reading, Route route) {
+        NameRegistry names = reading.names();
+        names.declare(NameRegistry.Kind.ROUTE, route.name(), Place.NOWHERE);
+        route.match().listeners().forEach(name -> names.use(NameRegistry.Kind.LISTENER, name, Place.NOWHERE));
+        route.policies().forEach(name -> names.use(NameRegistry.Kind.POLICY, name, Place.NOWHERE));
         if (route.action() instanceof Action.Forward forward) {
-            forward.targets().forEach(target -> names.use(Names.Kind.UPSTREAM, target.upstream(), Place.NOWHERE));
+            forward.targets()
+                    .forEach(target -> names.use(NameRegistry.Kind.UPSTREAM, target.upstream(), Place.NOWHERE));
         }
-        reading.checks().again(route);
+        reading.checks().registerReused(route);
     }
 
     private static Match match(Fields fields) {
@@ -70,10 +71,11 @@ final class RouteReader {
                 hosts(fields),
                 path(fields, "path", EVERYTHING),
                 distinct(fields, "methods", Terms.METHOD, Terms::method),
-                fieldMatches(fields, "headers", Terms.FIELD, Terms::field),
+                fieldMatches(fields, "headers", Terms.FIELD, Terms::headerName),
                 fieldMatches(fields, "query", "a query parameter's name", Terms::queryName),
                 listeners(fields));
-        fields.later("cookies", "media-type", "address", "priority", "scheme").end();
+        fields.reserved("cookies", "media-type", "address", "priority", "scheme")
+                .end();
         return match;
     }
 
@@ -100,14 +102,15 @@ final class RouteReader {
 
     private static List<String> listeners(Fields fields) {
         List<String> names = distinct(fields, "listeners", "a listener's name", Terms::name);
-        names.forEach(name -> fields.reading().names().use(Names.Kind.LISTENER, name, fields.place("listeners")));
+        names.forEach(
+                name -> fields.reading().names().use(NameRegistry.Kind.LISTENER, name, fields.place("listeners")));
         return names;
     }
 
     /** The names of policies, each once. */
     static List<String> policies(Fields fields) {
         List<String> names = distinct(fields, "policies", "a policy's name", Terms::name);
-        names.forEach(name -> fields.reading().names().use(Names.Kind.POLICY, name, fields.place("policies")));
+        names.forEach(name -> fields.reading().names().use(NameRegistry.Kind.POLICY, name, fields.place("policies")));
         return names;
     }
 
@@ -146,7 +149,7 @@ final class RouteReader {
                 Fields pair = Fields.of(fields.reading(), item, path, FIELD_MATCH);
                 String of = pair.required("name", name, expected, "");
                 Optional<String> value = pair.value("value", Terms::any, "text");
-                pair.later("pattern", "regex", "prefix", "not").end();
+                pair.reserved("pattern", "regex", "prefix", "not").end();
                 return new Match.FieldMatch(of, value);
             }));
         }
@@ -192,7 +195,7 @@ final class RouteReader {
             Reading reading = fields.reading();
             Tree tree = fields.tree("to");
             if (tree instanceof Tree.Scalar scalar) {
-                reading.names().use(Names.Kind.UPSTREAM, scalar.text(), fields.place("to"));
+                reading.names().use(NameRegistry.Kind.UPSTREAM, scalar.text(), fields.place("to"));
                 return new Action.Forward(List.of(new Action.Target(scalar.text(), 1)));
             }
             if (tree == null && !fields.has("to")) {
@@ -211,13 +214,13 @@ final class RouteReader {
             return new Action.Forward(targets);
         }
 
-        private static Action.Target target(Reading reading, Tree item, Path path, Set<String> seen) {
+        private static Action.Target target(Reading reading, Tree item, ConfigPath path, Set<String> seen) {
             Fields fields = Fields.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
             String upstream = fields.required("upstream", Terms::name, "an upstream's name", "");
-            int weight = Numbers.integer(fields, "weight", 1, 0, MAX_WEIGHT);
+            int weight = NumberFields.integer(fields, "weight", 1, 0, MAX_WEIGHT);
             fields.end();
             if (!upstream.isEmpty()) {
-                reading.names().use(Names.Kind.UPSTREAM, upstream, fields.place("upstream"));
+                reading.names().use(NameRegistry.Kind.UPSTREAM, upstream, fields.place("upstream"));
                 if (!seen.add(upstream)) {
                     fields.mistake("upstream", "upstream \"" + upstream + "\" appears twice", "each upstream once");
                 }
@@ -252,11 +255,11 @@ final class RouteReader {
         }
 
         private static Action respond(Fields fields) {
-            int status = Numbers.integer(fields, "status", 200, 200, 599);
+            int status = NumberFields.integer(fields, "status", 200, 200, 599);
             String body = fields.value("body", Terms::any, "text").orElse("");
-            String type = fields.value("content-type", Terms::fieldValue, "a media type, e.g. text/plain")
+            String type = fields.value("content-type", Terms::headerValue, "a media type, e.g. text/plain")
                     .orElse(TEXT);
-            fields.later("file", "headers").end();
+            fields.reserved("file", "headers").end();
             if (body.length() > MAX_BODY_LENGTH) {
                 fields.mistake("body", "has " + body.length() + " characters", "at most " + MAX_BODY_LENGTH);
             }
@@ -278,8 +281,8 @@ final class RouteReader {
             Optional<String> prefix = prefix(fields, "prefix", path);
             Optional<String> replacement = fields.value("replacement", PathPattern::literal, PathPattern.LITERAL);
             boolean maps =
-                    fields.value("map-location", Terms::truth, Terms.TRUTH).orElse(true);
-            fields.later("regex", "path").end();
+                    fields.value("map-location", Terms::bool, Terms.TRUTH).orElse(true);
+            fields.reserved("regex", "path").end();
             if (fields.has("strip-prefix") == fields.has("prefix")) {
                 fields.mistakes().add(fields.place(), "needs one of strip-prefix and prefix", "exactly one");
             }

@@ -42,7 +42,7 @@ final class RouteTies {
     }
 
     /** Registers a reused route, which can only tie with a new one. */
-    void again(Route route) {
+    void registerReused(Route route) {
         untied.add(route);
     }
 

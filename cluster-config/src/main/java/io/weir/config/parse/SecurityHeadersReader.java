@@ -52,7 +52,7 @@ final class SecurityHeadersReader {
                 name,
                 values,
                 frames(fields, values),
-                fields.value("override", Terms::truth, Terms.TRUTH).orElse(true),
+                fields.value("override", Terms::bool, Terms.TRUTH).orElse(true),
                 fields.tree("remove") != null
                         ? fields.words("remove", Terms.FIELD + " that may be edited", SecurityHeadersReader::editable)
                         : SecurityHeaders.REMOVED);
@@ -72,18 +72,18 @@ final class SecurityHeadersReader {
         boolean known = words == null
                 ? !text.isEmpty()
                         && text.length() <= MAX_LENGTH
-                        && Terms.fieldValue(text).isPresent()
+                        && Terms.headerValue(text).isPresent()
                 : words.contains(text);
         return known || text.equals(OFF) ? Optional.of(text) : Optional.empty();
     }
 
     private static Optional<String> editable(String text) {
-        return Terms.field(text).filter(Terms::mayEdit);
+        return Terms.headerName(text).filter(Terms::mayEdit);
     }
 
     /** An explicit {@code frame-ancestors} in the content security policy takes precedence. */
     private static List<String> frames(Fields fields, Map<SecurityHeader, String> values) {
-        boolean said = saysFrames(values.getOrDefault(SecurityHeader.CONTENT_SECURITY_POLICY, ""));
+        boolean said = hasFrameAncestors(values.getOrDefault(SecurityHeader.CONTENT_SECURITY_POLICY, ""));
         if (fields.tree("frames") == null) {
             return said ? List.of(OFF) : List.of("deny");
         }
@@ -101,7 +101,7 @@ final class SecurityHeadersReader {
         return frames;
     }
 
-    private static boolean saysFrames(String policy) {
+    private static boolean hasFrameAncestors(String policy) {
         return Stream.of(policy.split(";", -1))
                 .anyMatch(part -> (part.strip() + " ").toLowerCase(Locale.ROOT).startsWith("frame-ancestors "));
     }

@@ -75,7 +75,7 @@ public final class TemplateReader {
         String within = text.substring(open + 1, close);
         int bar = within.indexOf('|');
         String word = bar < 0 ? within : within.substring(0, bar);
-        Optional<Variable> variable = Variable.of(word).filter(this::isNamedWell);
+        Optional<Variable> variable = Variable.of(word).filter(this::hasValidName);
         if (variable.isEmpty()) {
             mistake("has an unknown variable {" + word + "}" + suggestion(word), expected());
         } else if (isOfCookies(variable.get())) {
@@ -90,11 +90,12 @@ public final class TemplateReader {
         return close + 1;
     }
 
-    private boolean isNamedWell(Variable variable) {
+    private boolean hasValidName(Variable variable) {
         return switch (variable.kind()) {
             case PATH -> PathPattern.parameterName(variable.name()).isPresent();
             case QUERY -> Terms.queryName(variable.name()).isPresent();
-            case REQUEST_HEADER, RESPONSE_HEADER -> Terms.field(variable.name()).isPresent();
+            case REQUEST_HEADER, RESPONSE_HEADER ->
+                Terms.headerName(variable.name()).isPresent();
             case JWT -> Terms.claim(variable.name()).isPresent();
             default -> true;
         };

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Template;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Place.Position;
 import java.util.Optional;
 
@@ -16,6 +16,6 @@ public final class TemplateText {
 
     /** Empty if invalid. */
     public static Optional<Template> read(String text) {
-        return TemplateReader.read(new Mistakes(""), new Place(new Position(1, 1), Path.ROOT), text, true);
+        return TemplateReader.read(new Mistakes(""), new Place(new Position(1, 1), ConfigPath.ROOT), text, true);
     }
 }

@@ -55,7 +55,7 @@ public final class Terms {
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
     /** Hop-by-hop and framing headers, which no rule may edit. */
-    private static final Set<String> UNTOUCHABLE = Set.of(
+    private static final Set<String> PROTECTED_HEADERS = Set.of(
             "connection",
             "keep-alive",
             "proxy-connection",
@@ -104,7 +104,7 @@ public final class Terms {
         return matching(METHODS, text);
     }
 
-    public static Optional<String> field(String text) {
+    public static Optional<String> headerName(String text) {
         return matching(TOKEN, text);
     }
 
@@ -113,12 +113,12 @@ public final class Terms {
     }
 
     /** A header value, possibly empty. */
-    public static Optional<String> fieldValue(String text) {
+    public static Optional<String> headerValue(String text) {
         return text.isEmpty() ? Optional.of(text) : matching(VISIBLE, text);
     }
 
     /** A non-empty header value. */
-    public static Optional<String> fieldText(String text) {
+    public static Optional<String> nonEmptyHeaderValue(String text) {
         return matching(VISIBLE, text).filter(value -> value.length() <= 1000);
     }
 
@@ -137,7 +137,7 @@ public final class Terms {
 
     /** Whether a rule may set, add or remove the header. */
     public static boolean mayEdit(String field) {
-        return !UNTOUCHABLE.contains(field.toLowerCase(Locale.ROOT));
+        return !PROTECTED_HEADERS.contains(field.toLowerCase(Locale.ROOT));
     }
 
     public static Optional<SecretRef> secretRef(String text) {
@@ -147,7 +147,7 @@ public final class Terms {
         return matching(VARIABLE, text).map(found -> new SecretRef(SecretRef.Kind.ENV, found.substring(4)));
     }
 
-    public static Optional<Boolean> truth(String text) {
+    public static Optional<Boolean> bool(String text) {
         return switch (text) {
             case "true" -> Optional.of(true);
             case "false" -> Optional.of(false);
@@ -240,7 +240,7 @@ public final class Terms {
         }
         String name = text.substring(colon + 1);
         return switch (text.substring(0, colon)) {
-            case "header" -> field(name).map(field -> new RequestKey(RequestKey.Kind.HEADER, field));
+            case "header" -> headerName(name).map(field -> new RequestKey(RequestKey.Kind.HEADER, field));
             case "query" -> queryName(name).map(query -> new RequestKey(RequestKey.Kind.QUERY, query));
             case "path" ->
                 PathPattern.parameterName(name).map(parameter -> new RequestKey(RequestKey.Kind.PATH, parameter));

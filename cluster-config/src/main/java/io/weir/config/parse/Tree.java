@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Place.Position;
 import java.util.List;
 import java.util.Map;
@@ -85,16 +85,16 @@ public sealed interface Tree {
      * Receives the items of top-level lists one by one during parsing. A tree of the whole text would need several times
      * the memory of the model.
      */
-    interface ListItems {
+    interface ListItemSink {
         /** Streams nothing; all items stay in the tree. */
-        ListItems NONE = new ListItems() {
+        ListItemSink NONE = new ListItemSink() {
             @Override
             public boolean takes(String field) {
                 return false;
             }
 
             @Override
-            public void take(String field, Tree item, Path path, int offset) {
+            public void take(String field, Tree item, ConfigPath path, int offset) {
                 throw new IllegalStateException(field);
             }
         };
@@ -110,6 +110,6 @@ public sealed interface Tree {
          *
          * @param offset where the item begins in the text, in characters
          */
-        void take(String field, Tree item, Path path, int offset);
+        void take(String field, Tree item, ConfigPath path, int offset);
     }
 }

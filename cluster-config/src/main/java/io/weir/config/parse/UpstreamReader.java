@@ -17,9 +17,9 @@ import io.weir.config.model.Upstream.UpstreamLimits;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.config.model.Upstream.UpstreamTls;
-import io.weir.config.parse.Fields.Numbers;
-import io.weir.config.parse.Place.Path;
-import io.weir.config.parse.Reading.Names;
+import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.Reading.NameRegistry;
 import io.weir.protocol.grpc.GrpcCode;
 import java.time.Duration;
 import java.util.Arrays;
@@ -53,7 +53,7 @@ final class UpstreamReader {
     private UpstreamReader() {}
 
     static Upstream read(Fields fields) {
-        String name = fields.reading().names().declare(Names.Kind.UPSTREAM, fields);
+        String name = fields.reading().names().declare(NameRegistry.Kind.UPSTREAM, fields);
         List<Endpoint> endpoints = endpoints(fields);
         Health health = HealthReader.read(fields);
         Upstream upstream = new Upstream(
@@ -75,8 +75,8 @@ final class UpstreamReader {
                 UpstreamTlsReader.read(fields),
                 ProxyProtocolReader.sends(fields, health),
                 PathHandlingReader.read(fields));
-        fields.later("zone", "metadata", "slow-start", "priorities", "discovery", "mirror", "hedge")
-                .later("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
+        fields.reserved("zone", "metadata", "slow-start", "priorities", "discovery", "mirror", "hedge")
+                .reserved("outlier", "circuit-breaker", "adaptive-concurrency", "subset")
                 .end();
         UpstreamProtocolReader.check(fields, upstream);
         return upstream;
@@ -100,7 +100,7 @@ final class UpstreamReader {
         return endpoints;
     }
 
-    private static Endpoint endpoint(Reading reading, Tree item, Path path) {
+    private static Endpoint endpoint(Reading reading, Tree item, ConfigPath path) {
         HostPort none = new HostPort("", 0);
         if (item instanceof Tree.Scalar scalar) {
             Optional<HostPort> address = Terms.hostPort(scalar.text(), 1);
@@ -112,8 +112,8 @@ final class UpstreamReader {
         Fields fields = Fields.of(reading, item, path, Terms.ADDRESS);
         Endpoint endpoint = new Endpoint(
                 fields.required("address", text -> Terms.hostPort(text, 1), Terms.ADDRESS, none),
-                Numbers.integer(fields, "weight", 1, 0, 1000));
-        fields.later("zone", "metadata", "priority", "sni").end();
+                NumberFields.integer(fields, "weight", 1, 0, 1000));
+        fields.reserved("zone", "metadata", "priority", "sni").end();
         return endpoint;
     }
 
@@ -145,9 +145,9 @@ final class UpstreamReader {
     }
 
     private static Optional<Sticky> sticky(Fields fields) {
-        Optional<String> cookie = fields.value("cookie", Terms::field, "a cookie name, e.g. weir-orders");
+        Optional<String> cookie = fields.value("cookie", Terms::headerName, "a cookie name, e.g. weir-orders");
         Optional<RequestKey> learned = upstreamKey(fields.renamed("learned", "key"), "key");
-        Duration idle = Numbers.duration(fields, "idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
+        Duration idle = NumberFields.duration(fields, "idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
         fields.end();
         if (fields.has("cookie") == fields.has("key")) {
             fields.mistakes().add(fields.place(), "needs one of cookie and key", "exactly one");
@@ -161,10 +161,10 @@ final class UpstreamReader {
     private static UpstreamTimeouts timeouts(Fields fields) {
         UpstreamTimeouts normal = UpstreamTimeouts.DEFAULT;
         UpstreamTimeouts timeouts = new UpstreamTimeouts(
-                Numbers.duration(fields, "connect", normal.connect(), MIN),
-                Numbers.duration(fields, "response", normal.response(), MIN),
-                Numbers.duration(fields, "idle", normal.idle(), MIN),
-                Numbers.duration(fields, "total", normal.total(), Duration.ZERO));
+                NumberFields.duration(fields, "connect", normal.connect(), MIN),
+                NumberFields.duration(fields, "response", normal.response(), MIN),
+                NumberFields.duration(fields, "idle", normal.idle(), MIN),
+                NumberFields.duration(fields, "total", normal.total(), Duration.ZERO));
         fields.end();
         return timeouts;
     }
@@ -172,9 +172,9 @@ final class UpstreamReader {
     private static UpstreamLimits limits(Fields fields) {
         UpstreamLimits normal = UpstreamLimits.DEFAULT;
         UpstreamLimits limits = new UpstreamLimits(
-                Numbers.integer(fields, "connections", normal.connections(), 0, 1_000_000),
-                Numbers.integer(fields, "pending", normal.pending(), 0, 1_000_000));
-        fields.later("concurrency").end();
+                NumberFields.integer(fields, "connections", normal.connections(), 0, 1_000_000),
+                NumberFields.integer(fields, "pending", normal.pending(), 0, 1_000_000));
+        fields.reserved("concurrency").end();
         return limits;
     }
 
@@ -194,12 +194,12 @@ final class UpstreamReader {
             return known ? Optional.of(text) : Optional.empty();
         });
         Retry retry = new Retry(
-                Numbers.integer(fields, "attempts", normal.attempts(), 0, 10),
+                NumberFields.integer(fields, "attempts", normal.attempts(), 0, 10),
                 fields.has("on") ? conditions : normal.on(),
                 statuses,
                 codes,
-                Numbers.percent(fields, "budget", normal.budgetPercent()));
-        fields.later("backoff", "per-try-timeout", "hedge").end();
+                NumberFields.percent(fields, "budget", normal.budgetPercent()));
+        fields.reserved("backoff", "per-try-timeout", "hedge").end();
         return retry;
     }
 
@@ -260,7 +260,7 @@ final class UpstreamReader {
             UpstreamTls tls = new UpstreamTls(
                     fields.value("trust", Terms::secretRef, Terms.SECRET),
                     fields.value("server-name", UpstreamTlsReader::host, HOST),
-                    fields.value("verify", Terms::truth, Terms.TRUTH).orElse(normal.verify()),
+                    fields.value("verify", Terms::bool, Terms.TRUTH).orElse(normal.verify()),
                     certificate(fields),
                     fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
                             .orElse(normal.profile()));
@@ -280,8 +280,8 @@ final class UpstreamReader {
 
         private static Optional<String> certificate(Fields fields) {
             Optional<String> name = fields.value("certificate", Terms::name, "the name of a certificate");
-            name.ifPresent(
-                    used -> fields.reading().names().use(Names.Kind.CERTIFICATE, used, fields.place("certificate")));
+            name.ifPresent(used ->
+                    fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, used, fields.place("certificate")));
             return name;
         }
 

@@ -23,7 +23,7 @@ public final class WebAddresses {
      * Redacts URL credentials in a message. The URL may be malformed, so everything between the first {@code //} and
      * the last {@code @} is hidden.
      */
-    public static String withoutUser(String text) {
+    public static String redactUserInfo(String text) {
         int start = text.indexOf("//") + 2;
         int end = text.lastIndexOf('@');
         return start < 2 || end <= start ? text : text.substring(0, start) + "***" + text.substring(end);

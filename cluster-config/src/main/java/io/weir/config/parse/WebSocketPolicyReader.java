@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.WebSocketPolicy;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -27,8 +27,8 @@ final class WebSocketPolicyReader {
         WebSocketPolicy policy = new WebSocketPolicy(
                 name,
                 true,
-                Numbers.duration(fields, "idle", WebSocketPolicy.IDLE, MIN_IDLE),
-                Numbers.duration(fields, "lifetime", Duration.ZERO, Duration.ZERO));
+                NumberFields.duration(fields, "idle", WebSocketPolicy.IDLE, MIN_IDLE),
+                NumberFields.duration(fields, "lifetime", Duration.ZERO, Duration.ZERO));
         fields.end();
         return policy;
     }

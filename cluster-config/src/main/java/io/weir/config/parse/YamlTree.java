@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Place.Position;
-import io.weir.config.parse.Tree.ListItems;
+import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class YamlTree {
 
     private final Iterator<Event> events;
     private final Mistakes mistakes;
-    private final ListItems lists;
+    private final ListItemSink lists;
     private final Resolver resolver = new Resolver();
     private final Map<String, Anchored> anchors = new HashMap<>();
     private int nodes;
@@ -48,7 +48,7 @@ final class YamlTree {
      */
     private record Anchored(@Nullable Tree value, int nodes) {}
 
-    private YamlTree(Iterator<Event> events, Mistakes mistakes, ListItems lists) {
+    private YamlTree(Iterator<Event> events, Mistakes mistakes, ListItemSink lists) {
         this.events = events;
         this.mistakes = mistakes;
         this.lists = lists;
@@ -56,11 +56,11 @@ final class YamlTree {
 
     /** Duplicate keys go to {@code mistakes}; the first one counts. */
     static Tree read(String text, Mistakes mistakes) throws SyntaxException {
-        return read(text, mistakes, ListItems.NONE);
+        return read(text, mistakes, ListItemSink.NONE);
     }
 
     /** @param lists receives the items of top-level lists */
-    static Tree read(String text, Mistakes mistakes, ListItems lists) throws SyntaxException {
+    static Tree read(String text, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(DocumentReader.MAX_CHARACTERS);
         options.setProcessComments(false);
@@ -82,7 +82,7 @@ final class YamlTree {
         if (!events.next().is(Event.ID.DocumentStart)) {
             return new Tree.Scalar(Position.START, "", Tree.Scalar.Form.NOTHING);
         }
-        Tree tree = value(events.next(), Path.ROOT, 0);
+        Tree tree = value(events.next(), ConfigPath.ROOT, 0);
         events.next(); // the document's end
         Event next = events.next();
         if (!next.is(Event.ID.StreamEnd)) {
@@ -91,7 +91,7 @@ final class YamlTree {
         return tree;
     }
 
-    private Tree value(Event event, Path path, int depth) throws SyntaxException {
+    private Tree value(Event event, ConfigPath path, int depth) throws SyntaxException {
         if (event instanceof AliasEvent alias) {
             return aliased(alias);
         }
@@ -159,7 +159,7 @@ final class YamlTree {
         return Tag.INT.equals(tag) || Tag.FLOAT.equals(tag) ? Tree.Scalar.Form.NUMBER : Tree.Scalar.Form.TEXT;
     }
 
-    private Tree mapping(Event start, Path path, int depth) throws SyntaxException {
+    private Tree mapping(Event start, ConfigPath path, int depth) throws SyntaxException {
         Map<String, Tree.Entry> entries = new LinkedHashMap<>();
         for (Event event = events.next(); !event.is(Event.ID.MappingEnd); event = events.next()) {
             Position keyAt = at(event.getStartMark());
@@ -171,9 +171,9 @@ final class YamlTree {
                 value(events.next(), path, depth + 1);
                 continue;
             }
-            Path field = path.field(key.text());
+            ConfigPath field = path.field(key.text());
             Event next = events.next();
-            boolean streamed = path == Path.ROOT
+            boolean streamed = path == ConfigPath.ROOT
                     && next.is(Event.ID.SequenceStart)
                     && ((NodeEvent) next).getAnchor() == null
                     && !entries.containsKey(key.text())
@@ -192,10 +192,10 @@ final class YamlTree {
     }
 
     /** Streams the items of a list. */
-    private Tree items(Event start, String key, Path path) throws SyntaxException {
+    private Tree items(Event start, String key, ConfigPath path) throws SyntaxException {
         int index = 0;
         for (Event event = events.next(); !event.is(Event.ID.SequenceEnd); event = events.next()) {
-            Path item = path.item(index++);
+            ConfigPath item = path.item(index++);
             lists.take(key, value(event, item, 2), item, event.getStartMark().getIndex());
         }
         return new Tree.Sequence(at(start.getStartMark()), List.of());

@@ -42,7 +42,7 @@ final class DocumentBody {
 
     private static String text(HttpEntity.Strict entity) {
         try {
-            return DocumentText.withoutMark(decoded(entity.getData().toArrayUnsafe()));
+            return DocumentText.stripBom(decoded(entity.getData().toArrayUnsafe()));
         } catch (CharacterCodingException e) {
             throw Refusal.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
         }

@@ -90,7 +90,7 @@ public record AdaptedVersion(
 
         private static void verify(Adaptation adaptation, String reference, DocumentFiles files) {
             String text = new String(files.read(reference, MAX_BYTES), StandardCharsets.UTF_8);
-            List<Mistake> mistakes = ExampleFile.prove(adaptation, text, reference);
+            List<Mistake> mistakes = ExampleFile.verify(adaptation, text, reference);
             if (!mistakes.isEmpty()) {
                 throw new StagingException(mistakes.get(0).toString());
             }

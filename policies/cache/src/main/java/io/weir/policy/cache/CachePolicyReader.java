@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.config.model.Template.Variable;
 import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Units;
@@ -31,26 +31,27 @@ final class CachePolicyReader {
     private CachePolicyReader() {}
 
     static CachePolicy read(String name, Fields fields) {
-        long memory = Numbers.size(fields, "memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
+        long memory = NumberFields.size(fields, "memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
         long normal = Math.min(CachePolicy.MAX_ENTRY, memory);
-        long entry = Numbers.size(fields, "max-entry", normal, MIN_ENTRY, MAX_ENTRY);
+        long entry = NumberFields.size(fields, "max-entry", normal, MIN_ENTRY, MAX_ENTRY);
         Optional<Fields> key = fields.child("key", KEY);
         CachePolicy policy = new CachePolicy(
                 name,
                 memory,
                 entry,
                 key.filter(of -> of.has("query")).map(of -> of.words("query", PARAMETER, CachePolicyReader::parameter)),
-                key.map(of -> of.words("headers", Terms.FIELD, Terms::field)).orElse(List.of()),
+                key.map(of -> of.words("headers", Terms.FIELD, Terms::headerName))
+                        .orElse(List.of()),
                 key.map(of -> of.words("cookies", COOKIE, CachePolicyReader::cookie))
                         .orElse(List.of()),
-                key.flatMap(of -> of.value("consumer", Terms::truth, Terms.TRUTH))
+                key.flatMap(of -> of.value("consumer", Terms::bool, Terms.TRUTH))
                         .orElse(false),
-                key.flatMap(of -> of.value("authenticated", Terms::truth, Terms.TRUTH))
+                key.flatMap(of -> of.value("authenticated", Terms::bool, Terms.TRUTH))
                         .orElse(true),
-                Numbers.duration(fields, "heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
-                Numbers.duration(fields, "negative", Duration.ZERO, Duration.ZERO),
-                fields.value("strip-tags", Terms::truth, Terms.TRUTH).orElse(false),
-                fields.value("cluster", Terms::truth, Terms.TRUTH).orElse(true),
+                NumberFields.duration(fields, "heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
+                NumberFields.duration(fields, "negative", Duration.ZERO, Duration.ZERO),
+                fields.value("strip-tags", Terms::bool, Terms.TRUTH).orElse(false),
+                fields.value("cluster", Terms::bool, Terms.TRUTH).orElse(true),
                 fields.child("disk", DISK).map(disk -> disk(disk, entry)));
         key.ifPresent(Fields::end);
         fields.end();
@@ -62,7 +63,7 @@ final class CachePolicyReader {
 
     private static CachePolicy.Disk disk(Fields fields, long entry) {
         String path = fields.required("path", CachePolicyReader::path, PATH, "cache");
-        long size = Numbers.size(fields, "size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
+        long size = NumberFields.size(fields, "size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
         fields.end();
         if (size < DISK_ENTRIES * entry) {
             String least = Units.size(DISK_ENTRIES * entry);

@@ -2,7 +2,7 @@ package io.weir.policy.graphql;
 
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
@@ -25,14 +25,14 @@ final class GraphqlPolicyReader {
     static GraphqlPolicy read(String name, Fields fields) {
         GraphqlPolicy policy = new GraphqlPolicy(
                 name,
-                (int) Numbers.size(fields, "max-body", GraphqlPolicy.BODY_BYTES, 1024, 16 << 20),
-                Numbers.integer(fields, "max-depth", GraphqlPolicy.DEPTH, 1, 200),
-                Numbers.integer(fields, "max-tokens", GraphqlPolicy.TOKENS, 10, 100_000),
-                Numbers.integer(fields, "max-cost", GraphqlPolicy.COST, 1, Integer.MAX_VALUE),
+                (int) NumberFields.size(fields, "max-body", GraphqlPolicy.BODY_BYTES, 1024, 16 << 20),
+                NumberFields.integer(fields, "max-depth", GraphqlPolicy.DEPTH, 1, 200),
+                NumberFields.integer(fields, "max-tokens", GraphqlPolicy.TOKENS, 10, 100_000),
+                NumberFields.integer(fields, "max-cost", GraphqlPolicy.COST, 1, Integer.MAX_VALUE),
                 costs(fields),
                 fields.has("lists") ? fields.words("lists", WORD, GraphqlPolicyReader::word) : GraphqlPolicy.LISTS,
-                fields.value("introspection", Terms::truth, Terms.TRUTH).orElse(false),
-                Numbers.integer(fields, "batch", 1, 1, 100),
+                fields.value("introspection", Terms::bool, Terms.TRUTH).orElse(false),
+                NumberFields.integer(fields, "batch", 1, 1, 100),
                 fields.child("persisted", "a mapping such as { queries: \"file:queries.json\" }")
                         .map(GraphqlPolicyReader::persisted));
         fields.end();
@@ -62,8 +62,8 @@ final class GraphqlPolicyReader {
         }
         GraphqlPolicy.Persisted persisted = new GraphqlPolicy.Persisted(
                 queries == null ? NOTHING : fields.jsonSource("queries", queries),
-                fields.value("only", Terms::truth, Terms.TRUTH).orElse(false),
-                fields.value("automatic", Terms::truth, Terms.TRUTH).orElse(false));
+                fields.value("only", Terms::bool, Terms.TRUTH).orElse(false),
+                fields.value("automatic", Terms::bool, Terms.TRUTH).orElse(false));
         if (persisted.only() && persisted.automatic()) {
             fields.mistake("automatic", "cannot be combined with \"only\"", "one of them");
         }

@@ -1,7 +1,7 @@
 package io.weir.policy.grpc;
 
 import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import io.weir.config.parse.Terms;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -44,7 +44,7 @@ final class GrpcPolicyReader {
     }
 
     private static int messageBytes(Fields fields) {
-        return (int) Numbers.size(fields, "max-message", GrpcPolicy.MESSAGE_BYTES, MIN, MAX);
+        return (int) NumberFields.size(fields, "max-message", GrpcPolicy.MESSAGE_BYTES, MIN, MAX);
     }
 
     private static Optional<Boolean> ignores(String text) {

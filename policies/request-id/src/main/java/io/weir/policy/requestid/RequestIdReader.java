@@ -25,7 +25,7 @@ final class RequestIdReader {
         RequestIdPolicy policy = new RequestIdPolicy(
                 name,
                 fields.value("header", RequestIdReader::header, EXPECTED).orElse(RequestIdPolicy.HEADER),
-                fields.value("trust", Terms::truth, Terms.TRUTH).orElse(true));
+                fields.value("trust", Terms::bool, Terms.TRUTH).orElse(true));
         fields.end();
         return policy;
     }
@@ -87,7 +87,7 @@ final class RequestIdReader {
     private static Optional<String> header(String text) {
         return text.equalsIgnoreCase(RequestIdPolicy.HEADER)
                 ? Optional.of(text)
-                : EditedHead.told(text).filter(name -> FREE.matcher(name.toLowerCase(Locale.ROOT))
+                : EditedHead.addableHeader(text).filter(name -> FREE.matcher(name.toLowerCase(Locale.ROOT))
                         .matches());
     }
 }

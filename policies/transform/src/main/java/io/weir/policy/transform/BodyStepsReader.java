@@ -8,7 +8,7 @@ import io.weir.config.parse.Fields;
 import io.weir.config.parse.JsonValues;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.Place;
-import io.weir.config.parse.Place.Path;
+import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.RewriteReader;
 import io.weir.config.parse.TemplateReader;
 import io.weir.config.parse.TemplateText;
@@ -83,12 +83,12 @@ final class BodyStepsReader {
     /** Returns single-line JSON and reports invalid templates in it. */
     static String text(Fields fields, String field, Tree tree) {
         Mistakes mistakes = fields.mistakes();
-        Path path = fields.place(field).path();
+        ConfigPath path = fields.place(field).path();
         templates(mistakes, tree, path);
         return JsonValues.text(tree, path, mistakes);
     }
 
-    private static void templates(Mistakes mistakes, Tree tree, Path path) {
+    private static void templates(Mistakes mistakes, Tree tree, ConfigPath path) {
         if (tree instanceof Tree.Mapping mapping) {
             mapping.entries().forEach((name, entry) -> templates(mistakes, entry.value(), path.field(name)));
         } else if (tree instanceof Tree.Sequence sequence) {

@@ -3,7 +3,7 @@ package io.weir.policy.transform;
 import io.weir.config.model.BodyFormat;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import io.weir.config.parse.Terms;
 import io.weir.policy.transform.Transform.Soap;
 import io.weir.policy.transform.Transform.SoapSide;
@@ -47,8 +47,8 @@ final class TransformReader {
                 fields.child("csv", "a mapping such as { delimiter: \";\" }")
                         .map(TransformReader::csv)
                         .orElse(Transform.Csv.DEFAULT),
-                (int) Numbers.size(fields, "max-body", Transform.BODY_BYTES, MIN_BODY, MAX_BODY),
-                Numbers.integer(fields, "max-depth", Transform.DEPTH, 1, 200));
+                (int) NumberFields.size(fields, "max-body", Transform.BODY_BYTES, MIN_BODY, MAX_BODY),
+                NumberFields.integer(fields, "max-depth", Transform.DEPTH, 1, 200));
         fields.end();
         check(fields, transform);
         return transform;
@@ -116,7 +116,7 @@ final class TransformReader {
                 types(fields, Types.INFERRED),
                 fields.words("arrays", ELEMENT, TransformReader::element),
                 fields.words("texts", ELEMENT, TransformReader::element),
-                fields.value("hints", Terms::truth, Terms.TRUTH).orElse(true));
+                fields.value("hints", Terms::bool, Terms.TRUTH).orElse(true));
         fields.end();
         return xml;
     }
@@ -191,7 +191,7 @@ final class TransformReader {
                     operation,
                     fields.value("answer", TransformReader::element, ELEMENT).orElse(usualAnswer(operation)),
                     fields.value("action", SoapReader::action, ACTION).orElse(""),
-                    fields.value("qualified", Terms::truth, Terms.TRUTH).orElse(true),
+                    fields.value("qualified", Terms::bool, Terms.TRUTH).orElse(true),
                     header(fields));
             fields.end();
             if (soap.side() == SoapSide.CLIENT && !soap.header().isEmpty()) {
@@ -208,7 +208,7 @@ final class TransformReader {
             Map<String, String> header = new LinkedHashMap<>();
             fields.pairs("header", "a mapping of elements to texts", (key, value, place) -> {
                 boolean good = TransformReader.element(key).isPresent()
-                        && Terms.fieldText(value).isPresent();
+                        && Terms.nonEmptyHeaderValue(value).isPresent();
                 if (good) {
                     header.put(key, value);
                 } else {

@@ -2,7 +2,7 @@ package io.weir.policy.validate;
 
 import io.weir.config.json.JsonLimits;
 import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.Numbers;
+import io.weir.config.parse.Fields.NumberFields;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
@@ -21,7 +21,7 @@ final class ValidateReader {
     private ValidateReader() {}
 
     static Validation read(String name, Fields fields) {
-        int most = (int) Numbers.size(fields, "max-body", Validation.BODY_BYTES, MIN_BODY, MAX_BODY);
+        int most = (int) NumberFields.size(fields, "max-body", Validation.BODY_BYTES, MIN_BODY, MAX_BODY);
         JsonLimits json = fields.child("json", "a mapping such as { max-depth: 20 }, or {}")
                 .map(ValidateReader::limits)
                 .orElse(JsonLimits.DEFAULT);
@@ -37,7 +37,7 @@ final class ValidateReader {
             fields.tree("formats");
             fields.mistake("formats", "requires a schema", "schema or openapi as well");
         }
-        fields.later("responses").end();
+        fields.reserved("responses").end();
         oneContract(fields);
         return new Validation(name, most, json, schema.or(() -> openapi));
     }
@@ -61,11 +61,11 @@ final class ValidateReader {
     private static JsonLimits limits(Fields fields) {
         JsonLimits usual = JsonLimits.DEFAULT;
         JsonLimits limits = new JsonLimits(
-                Numbers.integer(fields, "max-depth", usual.depth(), 1, 200),
-                Numbers.integer(fields, "max-members", usual.members(), 1, 1_000_000),
-                Numbers.integer(fields, "max-items", usual.items(), 1, 10_000_000),
-                Numbers.integer(fields, "max-string", usual.string(), 1, MAX_BODY),
-                Numbers.integer(fields, "max-name", usual.name(), 1, 10_000),
+                NumberFields.integer(fields, "max-depth", usual.depth(), 1, 200),
+                NumberFields.integer(fields, "max-members", usual.members(), 1, 1_000_000),
+                NumberFields.integer(fields, "max-items", usual.items(), 1, 10_000_000),
+                NumberFields.integer(fields, "max-string", usual.string(), 1, MAX_BODY),
+                NumberFields.integer(fields, "max-name", usual.name(), 1, 10_000),
                 fields.value("duplicate-keys", ValidateReader::allowed, "allow or refuse")
                         .orElse(false));
         fields.end();
@@ -81,11 +81,11 @@ final class ValidateReader {
     }
 
     private static boolean required(Fields fields) {
-        return fields.value("required", Terms::truth, Terms.TRUTH).orElse(true);
+        return fields.value("required", Terms::bool, Terms.TRUTH).orElse(true);
     }
 
     private static boolean formats(Fields fields) {
-        return fields.value("formats", Terms::truth, Terms.TRUTH).orElse(false);
+        return fields.value("formats", Terms::bool, Terms.TRUTH).orElse(false);
     }
 
     private static Validation.OpenApi openApi(Fields fields, Tree tree) {

@@ -85,7 +85,7 @@ final class ValidateMistakesTest {
         """)
     void aContractThatCannotBeReadSaysWhere(String text, String message) {
         assertThatThrownBy(() -> ContractText.json(text, "c.yaml"))
-                .isInstanceOf(ContractText.NotReadable.class)
+                .isInstanceOf(ContractText.UnreadableContractException.class)
                 .hasMessageContaining(message);
     }
 }

@@ -41,7 +41,7 @@ public record ContractSource(String label, ObjectNode tree) {
     private static String json(String text, String name) {
         try {
             return ContractText.json(text, name);
-        } catch (ContractText.NotReadable e) {
+        } catch (ContractText.UnreadableContractException e) {
             throw new StagingException(String.valueOf(e.getMessage()));
         }
     }
