@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
  * that format, or in an unknown one, pass through.
  */
 final class AnswerConversion implements AnswerTranslation {
-    private final AnswerPlan plan;
+    private final ConversionPlan plan;
     private final boolean head;
     private final int mostBytes;
     private final BoundedWork workers;
     private final String requestId;
-    private @Nullable AnswerLines answer;
+    private @Nullable ConversionHead answer;
     private @Nullable Conversion conversion;
     private @Nullable ByteArrayOutputStream body;
     private @Nullable StreamedBody<Answer> stream;
 
     /** @param head whether the request is HEAD */
-    AnswerConversion(AnswerPlan plan, boolean head, int mostBytes, BoundedWork workers, String requestId) {
+    AnswerConversion(ConversionPlan plan, boolean head, int mostBytes, BoundedWork workers, String requestId) {
         this.plan = plan;
         this.head = head;
         this.mostBytes = mostBytes;
@@ -41,14 +41,14 @@ final class AnswerConversion implements AnswerTranslation {
 
     @Override
     public void onHead(ParsedResponse said, Answer to) {
-        AnswerLines lines = AnswerLines.of(said);
+        ConversionHead lines = ConversionHead.of(said);
         answer = lines;
         boolean empty = lines.status() == 204 || lines.status() == 304;
         Conversion found = lines.status() == 206 ? null : plan.conversion(lines);
         if (found == null) {
             boolean converted = lines.status() == 304 && plan.converts();
             to.asIs(lines.status(), bytes((converted ? lines.others() : lines.same()) + plan.vary()));
-        } else if (head || empty && !found.takesNothing()) {
+        } else if (head || empty && !found.acceptsEmptyBody()) {
             to.head(
                     lines.status(),
                     bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
@@ -86,20 +86,20 @@ final class AnswerConversion implements AnswerTranslation {
     @Override
     public boolean goesOn(Answer to) {
         StreamedBody<Answer> pieces = stream;
-        return pieces != null && pieces.goesOn(to);
+        return pieces != null && pieces.convertNext(to);
     }
 
     @Override
     public void onEnd(byte[] trailers, Answer to) {
         ByteArrayOutputStream all = body;
-        AnswerLines lines = answer;
+        ConversionHead lines = answer;
         Conversion known = conversion;
         StreamedBody<Answer> pieces = stream;
         if (pieces != null) {
             pieces.end(to);
         } else if (all == null || lines == null || known == null) {
             to.end(trailers);
-        } else if (all.size() == 0 && !known.takesNothing()) {
+        } else if (all.size() == 0 && !known.acceptsEmptyBody()) {
             to.head(lines.status(), bytes(lines.others() + "Content-Length: 0\r\n" + plan.vary()));
             to.end();
         } else {
@@ -110,13 +110,13 @@ final class AnswerConversion implements AnswerTranslation {
 
     private void whole(Conversion known, byte[] bytes, int status, Answer to) {
         if (bytes.length <= known.mostOnLoop()) {
-            converted(known, bytes, status).tell(to);
+            converted(known, bytes, status).send(to);
             return;
         }
         Executor later = to.later();
         boolean taken = workers.take(() -> {
-            Telling result = converted(known, bytes, status);
-            later.execute(() -> result.tell(to));
+            DeferredConversion result = converted(known, bytes, status);
+            later.execute(() -> result.send(to));
         });
         if (!taken) {
             later.execute(() -> problem(TransformRefusals.OVERLOADED, to));
@@ -124,21 +124,21 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     /** A prepared response, computed on the loop or a worker. */
-    private interface Telling {
-        void tell(Answer to);
+    private interface DeferredConversion {
+        void send(Answer to);
     }
 
-    private Telling converted(Conversion known, byte[] bytes, int status) {
+    private DeferredConversion converted(Conversion known, byte[] bytes, int status) {
         try {
             Conversion.Converted result = known.convert(bytes, status);
-            return to -> tell(result, to);
+            return to -> send(result, to);
         } catch (BodyFault e) {
             return to -> problem(TransformRefusals.ofAnswer(e), to);
         }
     }
 
-    private void tell(Conversion.Converted result, Answer to) {
-        AnswerLines lines = answer;
+    private void send(Conversion.Converted result, Answer to) {
+        ConversionHead lines = answer;
         String others = lines == null ? "" : lines.others();
         String own = "Content-Type: " + result.contentType() + "\r\nContent-Length: " + result.body().length + "\r\n";
         to.head(result.status(), bytes(own + others + plan.vary()));
@@ -150,7 +150,7 @@ final class AnswerConversion implements AnswerTranslation {
     private final class Side implements StreamedBody.Side<Answer> {
         @Override
         public void begin(Answer to) {
-            AnswerLines lines = answer;
+            ConversionHead lines = answer;
             Conversion known = conversion;
             if (lines != null && known != null) {
                 String type = "Content-Type: " + known.contentType() + "\r\n";
@@ -197,9 +197,9 @@ final class AnswerConversion implements AnswerTranslation {
      * @param same all end-to-end header lines, including the length
      * @param others the lines valid for any representation, with a strong validator weakened
      */
-    record AnswerLines(int status, String type, boolean coded, long length, String same, String others) {
+    record ConversionHead(int status, String type, boolean coded, long length, String same, String others) {
         /** Headers that describe the original bytes (RFC 9110 §8, RFC 9530). */
-        private static final Set<String> OF_THE_BYTES = Set.of(
+        private static final Set<String> CONTENT_HEADERS = Set.of(
                 "content-type",
                 "content-length",
                 "content-encoding",
@@ -210,7 +210,7 @@ final class AnswerConversion implements AnswerTranslation {
                 "accept-ranges",
                 "trailer");
 
-        static AnswerLines of(ParsedResponse head) {
+        static ConversionHead of(ParsedResponse head) {
             Reading reading = new Reading();
             FieldTable fields = head.fields();
             for (int field = 0; field < fields.count(); field++) {
@@ -221,7 +221,7 @@ final class AnswerConversion implements AnswerTranslation {
                 }
             }
             String type = reading.types == 1 ? reading.type : "";
-            return new AnswerLines(
+            return new ConversionHead(
                     head.status(),
                     type,
                     reading.coded,
@@ -250,7 +250,7 @@ final class AnswerConversion implements AnswerTranslation {
                     coded |= !value.equalsIgnoreCase("identity");
                 }
                 same.append(name).append(": ").append(value).append("\r\n");
-                if (!OF_THE_BYTES.contains(lower)) {
+                if (!CONTENT_HEADERS.contains(lower)) {
                     boolean strong = lower.equals("etag") && value.startsWith("\"");
                     others.append(name)
                             .append(": ")
@@ -263,10 +263,10 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     /** Decides how the response to one request is converted. */
-    interface AnswerPlan {
+    interface ConversionPlan {
         /** The conversion for this head; null passes the response through. */
         @Nullable
-        Conversion conversion(AnswerLines head);
+        Conversion conversion(ConversionHead head);
 
         /** Whether responses of the expected type are converted. */
         boolean converts();

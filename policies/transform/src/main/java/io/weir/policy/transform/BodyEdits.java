@@ -25,7 +25,7 @@ public interface BodyEdits {
         JsonNode edit(JsonNode tree, int status) throws BodyFault;
 
         /** Whether it may take superlinear time and must run on a worker even for small bodies. */
-        default boolean takesLong() {
+        default boolean isExpensive() {
             return false;
         }
     }

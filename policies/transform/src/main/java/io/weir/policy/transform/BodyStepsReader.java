@@ -33,7 +33,7 @@ final class BodyStepsReader {
     private static final List<String> KINDS = List.of("patch", "merge", "project");
 
     /** The default statuses for response steps, since error bodies have a different shape. */
-    private static final List<Statuses> GOOD = List.of(new Statuses(200, 299));
+    private static final List<Statuses> SUCCESS_STATUSES = List.of(new Statuses(200, 299));
 
     private BodyStepsReader() {}
 
@@ -59,7 +59,7 @@ final class BodyStepsReader {
         List<Statuses> when = ofAnswer
                 ? fields.child("when", RewriteReader.WHEN)
                         .map(RewriteReader::when)
-                        .orElse(GOOD)
+                        .orElse(SUCCESS_STATUSES)
                 : List.of();
         fields.end();
         if (KINDS.stream().filter(fields::has).count() != 1) {

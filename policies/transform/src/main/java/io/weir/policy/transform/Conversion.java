@@ -26,7 +26,7 @@ interface Conversion {
     String contentType();
 
     /** Whether it converts an empty body, which otherwise stays empty. */
-    default boolean takesNothing() {
+    default boolean acceptsEmptyBody() {
         return false;
     }
 

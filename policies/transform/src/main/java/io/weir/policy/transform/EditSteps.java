@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 /** The compiled steps for requests or responses. Immutable, thread-safe. */
 final class EditSteps {
     /** A step not yet bound to an exchange's values. */
-    private interface Waiting {
+    private interface UnboundStep {
         /** Null if a missing value leaves nothing to do. */
         @Nullable
         TreeEdit bind(FilterContext exchange);
     }
 
-    private record Compiled(List<Statuses> when, Waiting edit) {}
+    private record Compiled(List<Statuses> when, UnboundStep edit) {}
 
     /** A step bound to one exchange's values. */
     private record Bound(List<Statuses> when, TreeEdit edit) {
@@ -44,7 +44,7 @@ final class EditSteps {
 
     private final List<Compiled> steps = new ArrayList<>();
     private final long most;
-    private final int deepest;
+    private final int maxDepth;
 
     /**
      * @param most the approximate maximum result size in characters
@@ -52,13 +52,13 @@ final class EditSteps {
      */
     EditSteps(BodySteps steps, long most, int deepest) {
         this.most = most;
-        this.deepest = deepest;
+        this.maxDepth = deepest;
         for (Step step : steps.steps()) {
             this.steps.add(new Compiled(step.when(), compile(step.edit())));
         }
     }
 
-    private Waiting compile(BodySteps.Edit edit) {
+    private UnboundStep compile(BodySteps.Edit edit) {
         if (edit instanceof BodySteps.Patch patch) {
             return patch(patch);
         }
@@ -70,7 +70,7 @@ final class EditSteps {
             };
         }
         Projection projection = Projection.of(((BodySteps.Project) edit).expression());
-        TreeEdit projected = new ProjectionEdit(projection, most, deepest);
+        TreeEdit projected = new ProjectionEdit(projection, most, maxDepth);
         return exchange -> projected;
     }
 
@@ -80,7 +80,7 @@ final class EditSteps {
             @Nullable JsonPointer from,
             @Nullable JsonTemplate value) {}
 
-    private Waiting patch(BodySteps.Patch patch) {
+    private UnboundStep patch(BodySteps.Patch patch) {
         List<Draft> drafts = new ArrayList<>();
         for (BodySteps.Operation operation : patch.operations()) {
             drafts.add(new Draft(
@@ -98,7 +98,7 @@ final class EditSteps {
                     operations.add(new JsonPatch.Operation(draft.operation.op(), draft.path, draft.from, value));
                 }
             }
-            return new JsonPatch(operations, patch.skipped(), most, deepest);
+            return new JsonPatch(operations, patch.skipped(), most, maxDepth);
         };
     }
 
@@ -110,7 +110,7 @@ final class EditSteps {
                 bound.add(new Bound(step.when, edit));
             }
         }
-        return new BoundSteps(bound, most, deepest);
+        return new BoundSteps(bound, most, maxDepth);
     }
 
     private record BoundSteps(List<Bound> steps, long most, int deepest) implements BodyEdit {
@@ -127,7 +127,7 @@ final class EditSteps {
         }
 
         @Override
-        public boolean takesLong() {
+        public boolean isExpensive() {
             return steps.stream().anyMatch(step -> step.edit instanceof ProjectionEdit);
         }
     }

@@ -29,12 +29,12 @@ final class RequestBodies {
     }
 
     /** Sends a filter's error response. Called on the loop. */
-    interface Refusal {
+    interface Rejecter {
         Outcome refuse(FilterContext exchange, Problem problem);
     }
 
     /** Starts the conversion and returns the filter's outcome. */
-    Outcome convert(FilterContext exchange, Conversion conversion, Refusal refusal) {
+    Outcome convert(FilterContext exchange, Conversion conversion, Rejecter refusal) {
         Conversion.Streaming how = conversion.streaming().orElse(null);
         if (how != null) {
             describe(exchange, conversion.contentType());
@@ -50,12 +50,12 @@ final class RequestBodies {
         return collected == Outcome.CONTINUE ? collected(exchange, conversion, refusal) : collected;
     }
 
-    private Outcome collected(FilterContext exchange, Conversion conversion, Refusal refusal) {
+    private Outcome collected(FilterContext exchange, Conversion conversion, Rejecter refusal) {
         byte[] body = exchange.body().bytes();
         if (body == null) {
             throw new IllegalStateException("the body was collected");
         }
-        if (body.length == 0 && !conversion.takesNothing()) {
+        if (body.length == 0 && !conversion.acceptsEmptyBody()) {
             return Outcome.CONTINUE;
         }
         if (body.length <= conversion.mostOnLoop()) {
@@ -73,7 +73,7 @@ final class RequestBodies {
         Outcome conclude();
     }
 
-    private static Conclusion converted(FilterContext exchange, Conversion conversion, byte[] body, Refusal refusal) {
+    private static Conclusion converted(FilterContext exchange, Conversion conversion, byte[] body, Rejecter refusal) {
         if (!HeapRoom.COLLECTED_BODIES.isLeft()) {
             return () -> refusal.refuse(exchange, TransformRefusals.OVERLOADED);
         }
@@ -133,7 +133,7 @@ final class RequestBodies {
 
         @Override
         public boolean goesOn(Request to) {
-            return items.goesOn(to);
+            return items.convertNext(to);
         }
 
         /** An empty body stays empty. */

@@ -8,8 +8,8 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ProblemText;
-import io.weir.policy.transform.AnswerConversion.AnswerLines;
-import io.weir.policy.transform.AnswerConversion.AnswerPlan;
+import io.weir.policy.transform.AnswerConversion.ConversionHead;
+import io.weir.policy.transform.AnswerConversion.ConversionPlan;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.Transform.Soap;
 import io.weir.policy.transform.Transform.SoapSide;
@@ -39,7 +39,7 @@ final class SoapFilter implements Filter {
     private final int mostBytes;
     private final BoundedWork workers;
     private final RequestBodies bodies;
-    private final boolean clientsSpeakIt;
+    private final boolean soapClients;
 
     SoapFilter(Transform policy, Soap soap, List<BodyEdits> edits, BoundedWork workers) {
         this.soap = soap;
@@ -48,7 +48,7 @@ final class SoapFilter implements Filter {
         this.mostBytes = policy.bodyBytes();
         this.workers = workers;
         this.bodies = new RequestBodies(policy.bodyBytes(), workers);
-        this.clientsSpeakIt = soap.side() == SoapSide.CLIENT;
+        this.soapClients = soap.side() == SoapSide.CLIENT;
     }
 
     @Override
@@ -60,7 +60,7 @@ final class SoapFilter implements Filter {
         String said = exchange.request().header(CONTENT_TYPE);
         MediaType type = said == null ? null : MediaType.parse(said);
         boolean empty = exchange.body().length() == 0;
-        if (!(empty && !clientsSpeakIt) && (type == null || !takes(type))) {
+        if (!(empty && !soapClients) && (type == null || !takes(type))) {
             return refuse(exchange, TransformRefusals.WRONG_TYPE);
         }
         String coding = exchange.request().header(FieldName.of("content-encoding"));
@@ -70,21 +70,20 @@ final class SoapFilter implements Filter {
         prepare(exchange);
         String charset = type == null ? "" : type.charset();
         List<BodyEdit> changes = TransformFilter.requestEdits(edits, exchange);
-        Conversion conversion = clientsSpeakIt
-                ? conversions.fromOperation(charset, changes)
-                : conversions.toOperation(charset, changes);
+        Conversion conversion =
+                soapClients ? conversions.fromOperation(charset, changes) : conversions.toOperation(charset, changes);
         return bodies.convert(exchange, conversion, this::refuse);
     }
 
     private boolean takes(MediaType type) {
-        if (!clientsSpeakIt) {
+        if (!soapClients) {
             return BodyFormat.of(type.essence()).orElse(null) == BodyFormat.JSON;
         }
         return type.essence().equals(soap.version() == SoapVersion.V1_1 ? "text/xml" : "application/soap+xml");
     }
 
     private void prepare(FilterContext exchange) {
-        if (clientsSpeakIt) {
+        if (soapClients) {
             exchange.request().removeClientHeader(ACTION);
             exchange.request().setHeader(ACCEPT, Transform.JSON);
         } else if (soap.version() == SoapVersion.V1_1) {
@@ -96,14 +95,14 @@ final class SoapFilter implements Filter {
         }
         List<BodyEdit> changes = TransformFilter.answerEdits(edits, exchange);
         String id = exchange.requestId();
-        AnswerPlan plan = new Plan(changes, id);
+        ConversionPlan plan = new Plan(changes, id);
         exchange.response().translate(() -> new AnswerConversion(plan, false, mostBytes, workers, id));
         exchange.response().decode(Long.MAX_VALUE);
     }
 
     /** SOAP clients receive this filter's rejections as faults. */
     private Outcome refuse(FilterContext exchange, Problem problem) {
-        if (!clientsSpeakIt) {
+        if (!soapClients) {
             exchange.deny(problem);
             return Outcome.ANSWERED;
         }
@@ -116,7 +115,7 @@ final class SoapFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    private final class Plan implements AnswerPlan {
+    private final class Plan implements ConversionPlan {
         private final List<BodyEdit> changes;
         private final String requestId;
 
@@ -126,11 +125,11 @@ final class SoapFilter implements Filter {
         }
 
         @Override
-        public @Nullable Conversion conversion(AnswerLines head) {
+        public @Nullable Conversion conversion(ConversionHead head) {
             MediaType type = MediaType.parse(head.type());
             BodyFormat format =
                     type == null ? null : BodyFormat.of(type.essence()).orElse(null);
-            if (clientsSpeakIt) {
+            if (soapClients) {
                 boolean told = format == BodyFormat.JSON || head.status() >= 400 || head.status() == 204;
                 return told ? conversions.toAnswer(type == null ? "" : type.charset(), changes) : null;
             }
@@ -192,7 +191,7 @@ final class SoapFilter implements Filter {
 
         /** Converts a JSON request to SOAP. */
         Conversion toOperation(String charset, List<BodyEdit> edits) {
-            return new Way(contentType()) {
+            return new SoapConversion(contentType()) {
                 @Override
                 public Converted convert(byte[] body, int status) throws BodyFault {
                     JsonNode value = edited(tree(body, charset), edits, status);
@@ -211,7 +210,7 @@ final class SoapFilter implements Filter {
 
         /** Converts a SOAP response to JSON, and a fault to a problem. */
         Conversion fromAnswer(String charset, List<BodyEdit> edits, String requestId) {
-            return new Way(JSON) {
+            return new SoapConversion(JSON) {
                 @Override
                 public Converted convert(byte[] body, int status) throws BodyFault {
                     SoapMessage message = SoapMessage.read(body, charset, soap.version(), form, depth);
@@ -242,7 +241,7 @@ final class SoapFilter implements Filter {
 
         /** Converts a SOAP request to JSON. */
         Conversion fromOperation(String charset, List<BodyEdit> edits) {
-            return new Way(JSON) {
+            return new SoapConversion(JSON) {
                 @Override
                 public Converted convert(byte[] body, int status) throws BodyFault {
                     SoapMessage message = SoapMessage.read(body, charset, soap.version(), form, depth);
@@ -262,7 +261,7 @@ final class SoapFilter implements Filter {
 
         /** Converts a JSON response to SOAP, and an error to a fault. */
         Conversion toAnswer(String charset, List<BodyEdit> edits) {
-            return new Way(contentType()) {
+            return new SoapConversion(contentType()) {
                 @Override
                 public Converted convert(byte[] body, int status) throws BodyFault {
                     if (status >= BAD_REQUEST) {
@@ -322,10 +321,10 @@ final class SoapFilter implements Filter {
             return new Conversion.Converted(status, contentType(), envelope);
         }
 
-        private abstract static class Way implements Conversion {
+        private abstract static class SoapConversion implements Conversion {
             private final String contentType;
 
-            Way(String contentType) {
+            SoapConversion(String contentType) {
                 this.contentType = contentType;
             }
 
@@ -335,7 +334,7 @@ final class SoapFilter implements Filter {
             }
 
             @Override
-            public boolean takesNothing() {
+            public boolean acceptsEmptyBody() {
                 return true;
             }
         }

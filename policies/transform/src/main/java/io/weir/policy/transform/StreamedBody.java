@@ -56,23 +56,23 @@ final class StreamedBody<T extends BodyTranslation.Body> {
     }
 
     /** Converts up to a few kilobytes of complete items. Returns true if more may remain. */
-    boolean goesOn(T to) {
+    boolean convertNext(T to) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
         try {
             while (out.size() < Conversion.SMALL) {
                 byte[] text = records.next();
                 if (text == null) {
-                    say(out, to);
+                    emit(out, to);
                     return false;
                 }
                 if (text.length > Conversion.SMALL) {
-                    say(out, to);
+                    emit(out, to);
                     large(text, to, false);
                     return true;
                 }
                 item(text, out);
             }
-            say(out, to);
+            emit(out, to);
             return true;
         } catch (BodyFault e) {
             refuse(side.problem(e), to);
@@ -116,7 +116,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
         anyItem = true;
     }
 
-    private void say(ByteArrayOutputStream out, T to) {
+    private void emit(ByteArrayOutputStream out, T to) {
         if (out.size() == 0) {
             return;
         }
@@ -131,7 +131,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
         if (!toLines) {
             out.writeBytes(anyItem ? END : EMPTY);
         }
-        say(out, to);
+        emit(out, to);
         if (!begun) {
             side.begin(to);
         }
@@ -141,8 +141,8 @@ final class StreamedBody<T extends BodyTranslation.Body> {
     private void large(byte[] text, T to, boolean last) {
         Executor later = to.later();
         boolean taken = workers.take(() -> {
-            Telling<T> told = converted(text, last);
-            later.execute(() -> told.tell(to));
+            DeferredOutput<T> told = converted(text, last);
+            later.execute(() -> told.send(to));
         });
         if (!taken) {
             later.execute(() -> refuse(TransformRefusals.OVERLOADED, to));
@@ -150,11 +150,11 @@ final class StreamedBody<T extends BodyTranslation.Body> {
     }
 
     /** Prepared output, computed on the loop or a worker. */
-    private interface Telling<T> {
-        void tell(T to);
+    private interface DeferredOutput<T> {
+        void send(T to);
     }
 
-    private Telling<T> converted(byte[] text, boolean last) {
+    private DeferredOutput<T> converted(byte[] text, boolean last) {
         try {
             List<byte[]> items = new ArrayList<>(1);
             for (JsonNode item : reader.read(text)) {
@@ -169,7 +169,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
                 if (last) {
                     finish(out, to);
                 } else {
-                    say(out, to);
+                    emit(out, to);
                 }
             };
         } catch (BodyFault e) {

@@ -4,8 +4,8 @@ import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.transform.AnswerConversion.AnswerLines;
-import io.weir.policy.transform.AnswerConversion.AnswerPlan;
+import io.weir.policy.transform.AnswerConversion.ConversionHead;
+import io.weir.policy.transform.AnswerConversion.ConversionPlan;
 import io.weir.policy.transform.BodyEdits.BodyEdit;
 import io.weir.policy.transform.format.CborCodec;
 import io.weir.policy.transform.format.Codec;
@@ -67,7 +67,7 @@ public final class TransformFilter implements Filter {
         if (exchange.isWebSocket()) {
             return Outcome.CONTINUE;
         }
-        Problem refused = answer(exchange);
+        Problem refused = prepareResponse(exchange);
         if (refused != null) {
             exchange.response().addHeader("Vary", "Accept");
             return deny(exchange, refused);
@@ -76,13 +76,13 @@ public final class TransformFilter implements Filter {
     }
 
     /** Returns null if a format acceptable to the client is available. */
-    private @Nullable Problem answer(FilterContext exchange) {
+    private @Nullable Problem prepareResponse(FilterContext exchange) {
         List<BodyEdit> changes = answerEdits(edits, exchange);
         Transform.Response offer = response;
         if (offer == null && changes.isEmpty()) {
             return null;
         }
-        AnswerPlan plan =
+        ConversionPlan plan =
                 offer == null ? new NegotiatedAnswer(formats, "", "", changes) : plan(exchange, offer, changes);
         if (plan == null) {
             return TransformRefusals.NOT_ACCEPTABLE.withDetail(
@@ -100,7 +100,7 @@ public final class TransformFilter implements Filter {
         return null;
     }
 
-    private @Nullable AnswerPlan plan(FilterContext exchange, Transform.Response offer, List<BodyEdit> changes) {
+    private @Nullable ConversionPlan plan(FilterContext exchange, Transform.Response offer, List<BodyEdit> changes) {
         String accept = exchange.request().header(ACCEPT);
         int chosen = AcceptField.choose(accept == null ? "" : accept, offer.offer());
         if (chosen < 0) {
@@ -202,12 +202,12 @@ public final class TransformFilter implements Filter {
      * @param edits applied in order
      */
     private record NegotiatedAnswer(Formats formats, String chosen, String from, List<BodyEdit> edits)
-            implements AnswerPlan {
+            implements ConversionPlan {
         private static final String PROBLEM_JSON = "application/problem+json";
         private static final String PROBLEM_XML = "application/problem+xml";
 
         @Override
-        public @Nullable Conversion conversion(AnswerLines head) {
+        public @Nullable Conversion conversion(ConversionHead head) {
             MediaType type = MediaType.parse(head.type());
             BodyFormat own = type == null ? null : BodyFormat.of(type.essence()).orElse(null);
             if (type == null || own == null) {

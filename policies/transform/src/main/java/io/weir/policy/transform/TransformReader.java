@@ -80,7 +80,7 @@ final class TransformReader {
     }
 
     private static Transform.Response response(Fields fields, Optional<Transform.Request> request) {
-        String usual = usualFrom(request);
+        String usual = defaultFrom(request);
         fields.renamed("offer", "formats");
         Transform.Response response = new Transform.Response(
                 fields.words("formats", TYPE, TransformReader::type),
@@ -97,7 +97,7 @@ final class TransformReader {
     }
 
     /** Assumes that backends respond in the request's format, except for forms. */
-    static String usualFrom(Optional<Transform.Request> request) {
+    static String defaultFrom(Optional<Transform.Request> request) {
         return request.map(Transform.Request::to)
                 .filter(to -> BodyFormat.of(to).filter(BodyFormat.FORM::equals).isEmpty())
                 .orElse(Transform.JSON);
@@ -189,7 +189,7 @@ final class TransformReader {
                             .orElse(SoapSide.BACKEND),
                     fields.required("namespace", SoapReader::uri, URI, "urn:x"),
                     operation,
-                    fields.value("answer", TransformReader::element, ELEMENT).orElse(usualAnswer(operation)),
+                    fields.value("answer", TransformReader::element, ELEMENT).orElse(defaultResponseElement(operation)),
                     fields.value("action", SoapReader::action, ACTION).orElse(""),
                     fields.value("qualified", Terms::bool, Terms.TRUTH).orElse(true),
                     header(fields));
@@ -200,7 +200,7 @@ final class TransformReader {
             return soap;
         }
 
-        static String usualAnswer(String operation) {
+        static String defaultResponseElement(String operation) {
             return operation + "Response";
         }
 

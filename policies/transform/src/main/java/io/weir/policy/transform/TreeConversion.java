@@ -23,7 +23,7 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
         implements Conversion {
     @Override
     public int mostOnLoop() {
-        return edits.stream().anyMatch(BodyEdit::takesLong) ? -1 : SMALL;
+        return edits.stream().anyMatch(BodyEdit::isExpensive) ? -1 : SMALL;
     }
 
     @Override
