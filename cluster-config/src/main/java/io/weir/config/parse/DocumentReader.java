@@ -31,10 +31,10 @@ public final class DocumentReader {
 
     static ParseResult read(String text, String fileName, HeapGuard guard) {
         Reading reading = Reading.of(fileName);
-        return read(text, fileName, reading, new DocumentLists(reading, guard));
+        return read(text, fileName, reading, new ConfigLists(reading, guard));
     }
 
-    static ParseResult read(String text, String fileName, Reading reading, DocumentLists lists) {
+    static ParseResult read(String text, String fileName, Reading reading, ConfigLists lists) {
         Mistakes mistakes = reading.mistakes();
         Tree tree;
         try {
@@ -59,7 +59,7 @@ public final class DocumentReader {
         return json ? JsonTree.read(text, mistakes, lists) : YamlTree.read(text, mistakes, lists);
     }
 
-    private static GatewayConfig document(Reading reading, Tree tree, DocumentLists lists) {
+    private static GatewayConfig document(Reading reading, Tree tree, ConfigLists lists) {
         Fields fields = Fields.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
         fields.required("weir", text -> Terms.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {

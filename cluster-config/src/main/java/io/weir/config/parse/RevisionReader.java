@@ -44,7 +44,7 @@ public final class RevisionReader {
         }
         last = ParsedText.NONE; // frees its memory
         Reading reading = Reading.of(fileName);
-        DocumentLists lists = new DocumentLists(reading, HeapGuard.start());
+        ConfigLists lists = new ConfigLists(reading, HeapGuard.start());
         ParseResult result =
                 DocumentReader.read(text, fileName, reading, lists).with(document -> SharedItems.of(live, document));
         result.document().ifPresent(document -> last = new ParsedText(text, document, lists.starts()));
@@ -55,7 +55,7 @@ public final class RevisionReader {
     private static Optional<ParsedText> change(ParsedText before, String text, String fileName, GatewayConfig live) {
         ParsedText.Shortened shortened = before.shorten(text);
         Reading reading = Reading.of(fileName);
-        DocumentLists lists = new DocumentLists(reading, HeapGuard.start(), before, shortened.runs());
+        ConfigLists lists = new ConfigLists(reading, HeapGuard.start(), before, shortened.runs());
         return DocumentReader.read(shortened.text(), fileName, reading, lists)
                 .document()
                 .filter(document -> lists.isWhole())

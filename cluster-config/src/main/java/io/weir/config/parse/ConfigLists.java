@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The top-level lists of a configuration, filled during parsing. */
-final class DocumentLists implements ListItemSink {
+final class ConfigLists implements ListItemSink {
     final Map<String, Items<?>> all = new LinkedHashMap<>();
     final Items<Listener> listeners;
     final Items<Upstream> upstreams;
@@ -47,12 +47,12 @@ final class DocumentLists implements ListItemSink {
     private boolean anchored;
 
     /** For a full parse. */
-    DocumentLists(Reading reading, HeapGuard guard) {
+    ConfigLists(Reading reading, HeapGuard guard) {
         this(reading, guard, ParsedText.NONE, new ArrayDeque<>());
     }
 
     /** @param leftOut ranges omitted from the text, to be filled with the items of {@code before} */
-    DocumentLists(Reading reading, HeapGuard guard, ParsedText before, Deque<ParsedText.Run> leftOut) {
+    ConfigLists(Reading reading, HeapGuard guard, ParsedText before, Deque<ParsedText.Run> leftOut) {
         this.reading = reading;
         this.guard = guard;
         this.before = before;
