@@ -43,7 +43,7 @@ public final class ConfigChecker {
         }
         ParseResult result;
         try {
-            result = DocumentReader.read(text, file.toString());
+            result = ConfigReader.read(text, file.toString());
         } catch (HeapFullException e) {
             out.println(file + ": " + e.reason());
             return 2;

@@ -14,7 +14,6 @@ public record Configuration(String text, GatewayConfig document) {
 
     /** @throws IllegalArgumentException listing the errors, if the text is invalid */
     public static Configuration of(String text) {
-        return new Configuration(
-                text, DocumentReader.read(text, "configuration").orThrow());
+        return new Configuration(text, ConfigReader.read(text, "configuration").orThrow());
     }
 }

@@ -222,7 +222,7 @@ public final class ConfigurationSchema {
             }
         });
         ParseResult result =
-                DocumentReader.read(text.toString(), FILE, reading, new ConfigLists(reading, HeapGuard.start()));
+                ConfigReader.read(text.toString(), FILE, reading, new ConfigLists(reading, HeapGuard.start()));
         return new ProbeResult(known, asked, earlier, result.mistakes());
     }
 

@@ -24,7 +24,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Converts valid configuration text between YAML and JSON, dropping comments. The stored text stays as submitted.
- * {@link DocumentReader} gives the same result for both. Stateless, thread-safe.
+ * {@link ConfigReader} gives the same result for both. Stateless, thread-safe.
  */
 public final class DocumentText {
     /** Replaces a password hash; matches no password. */
@@ -82,7 +82,7 @@ public final class DocumentText {
             }
         };
         try {
-            Tree tree = DocumentReader.tree(text, "", new Mistakes(""), items);
+            Tree tree = ConfigReader.tree(text, "", new Mistakes(""), items);
             if (!(tree instanceof Tree.Mapping root)) {
                 throw new IllegalArgumentException("the configuration is not a mapping");
             }

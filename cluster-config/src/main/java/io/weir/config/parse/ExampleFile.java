@@ -24,7 +24,7 @@ public final class ExampleFile {
     public static List<Mistake> verify(Adaptation adaptation, String text, String fileName) {
         Mistakes mistakes = new Mistakes(fileName);
         try {
-            verify(adaptation, DocumentReader.tree(text, fileName, mistakes, ListItemSink.NONE), mistakes);
+            verify(adaptation, ConfigReader.tree(text, fileName, mistakes, ListItemSink.NONE), mistakes);
         } catch (SyntaxException e) {
             mistakes.add(e.at(), "", e.reason(), "a list of examples");
         }

@@ -23,7 +23,7 @@ final class JsonTree {
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(MAX_DEPTH)
-                    .maxStringLength(DocumentReader.MAX_CHARACTERS)
+                    .maxStringLength(ConfigReader.MAX_CHARACTERS)
                     .build())
             .build();
 

@@ -30,10 +30,10 @@ public final class RevisionReader {
         this.minLength = minLength;
     }
 
-    /** Like {@link DocumentReader#read}, but shares unchanged items with {@code live} and omits policy positions. */
+    /** Like {@link ConfigReader#read}, but shares unchanged items with {@code live} and omits policy positions. */
     public ParseResult read(String text, String fileName, GatewayConfig live) {
-        if (text.length() < minLength || text.length() > DocumentReader.MAX_CHARACTERS || !hasPlainOffsets(text)) {
-            return DocumentReader.read(text, fileName).with(document -> SharedItems.of(live, document));
+        if (text.length() < minLength || text.length() > ConfigReader.MAX_CHARACTERS || !hasPlainOffsets(text)) {
+            return ConfigReader.read(text, fileName).with(document -> SharedItems.of(live, document));
         }
         ParsedText before = last;
         Optional<ParsedText> changed =
@@ -46,7 +46,7 @@ public final class RevisionReader {
         Reading reading = Reading.of(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start());
         ParseResult result =
-                DocumentReader.read(text, fileName, reading, lists).with(document -> SharedItems.of(live, document));
+                ConfigReader.read(text, fileName, reading, lists).with(document -> SharedItems.of(live, document));
         result.document().ifPresent(document -> last = new ParsedText(text, document, lists.starts()));
         return result;
     }
@@ -56,7 +56,7 @@ public final class RevisionReader {
         ParsedText.Shortened shortened = before.shorten(text);
         Reading reading = Reading.of(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start(), before, shortened.runs());
-        return DocumentReader.read(shortened.text(), fileName, reading, lists)
+        return ConfigReader.read(shortened.text(), fileName, reading, lists)
                 .document()
                 .filter(document -> lists.isWhole())
                 .map(document -> new ParsedText(text, SharedItems.of(live, document), lists.starts()));

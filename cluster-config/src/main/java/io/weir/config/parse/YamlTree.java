@@ -62,7 +62,7 @@ final class YamlTree {
     /** @param lists receives the items of top-level lists */
     static Tree read(String text, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
         LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(DocumentReader.MAX_CHARACTERS);
+        options.setCodePointLimit(ConfigReader.MAX_CHARACTERS);
         options.setProcessComments(false);
         try {
             Iterator<Event> events =

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.model.Api.Adaptation;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -251,7 +251,7 @@ final class RulesTest {
                           response: %s
                 """
                         .formatted(request, response);
-        return DocumentReader.read(document, "test.yaml")
+        return ConfigReader.read(document, "test.yaml")
                 .orThrow()
                 .apis()
                 .get(0)

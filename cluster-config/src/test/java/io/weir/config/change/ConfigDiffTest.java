@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import org.junit.jupiter.api.Test;
 
 class ConfigDiffTest {
@@ -48,6 +48,6 @@ class ConfigDiffTest {
     }
 
     private static GatewayConfig read(String text) {
-        return DocumentReader.read(text, "test.yaml").orThrow();
+        return ConfigReader.read(text, "test.yaml").orThrow();
     }
 }

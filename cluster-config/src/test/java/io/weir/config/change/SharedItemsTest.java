@@ -3,7 +3,7 @@ package io.weir.config.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import org.junit.jupiter.api.Test;
 
 class SharedItemsTest {
@@ -35,6 +35,6 @@ class SharedItemsTest {
     }
 
     private static GatewayConfig read(String text) {
-        return DocumentReader.read(text, "t.yaml").orThrow();
+        return ConfigReader.read(text, "t.yaml").orThrow();
     }
 }

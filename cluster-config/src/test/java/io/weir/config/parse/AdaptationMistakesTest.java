@@ -23,7 +23,7 @@ final class AdaptationMistakesTest {
             """;
 
     private static String mistakes(String versions) {
-        return DocumentReader.read(HEAD + versions, "weir.yaml").mistakes().stream()
+        return ConfigReader.read(HEAD + versions, "weir.yaml").mistakes().stream()
                 .map(mistake -> mistake.line() + " " + mistake.path().replaceFirst("^apis\\[0].versions", "") + ": "
                         + mistake.message())
                 .collect(Collectors.joining("; "));
@@ -97,11 +97,11 @@ final class AdaptationMistakesTest {
                           - { name: known, authenticate: { any-of: [ { api-key: { header: X-Key } } ] } }
                         apis:""")
                 .replace("to: orders }", "to: orders, policies: [known, tenant] }");
-        assertThat(DocumentReader.read(document + "      - { name: v1, adapt: { from: v2 } }\n", "weir.yaml")
+        assertThat(ConfigReader.read(document + "      - { name: v1, adapt: { from: v2 } }\n", "weir.yaml")
                         .mistakes())
                 .singleElement()
                 .satisfies(mistake -> assertThat(mistake.toString()).contains("{consumer.name}, but no policy here"));
-        assertThat(DocumentReader.read(
+        assertThat(ConfigReader.read(
                                 document + "      - { name: v1, policies: [known], adapt: { from: v2 } }\n",
                                 "weir.yaml")
                         .mistakes())

@@ -9,7 +9,7 @@ class AmbiguityWarningsTest {
     private static final String KEY = "api-keys: [{ sha256: " + "a".repeat(64) + " }]";
 
     private static List<String> warnings(String text) {
-        return Warnings.of(DocumentReader.read("weir: 1\n" + text, "w.yaml").orThrow());
+        return Warnings.of(ConfigReader.read("weir: 1\n" + text, "w.yaml").orThrow());
     }
 
     private static String tokens(String jwt, String consumer) {

@@ -67,7 +67,7 @@ class BrowserMistakesTest {
         """)
     void eachMistakeIsFoundWhereItIs(String policy, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, " + policy + " }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo("policies[0]." + where);
             assertThat(mistake.toString()).contains(message);
         });
@@ -94,6 +94,6 @@ class BrowserMistakesTest {
         """)
     void whatIsRightIsRead(String policy, String reason) {
         String text = "weir: 1\npolicies: [{ name: a, " + policy + " }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).as(reason).isEmpty();
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).as(reason).isEmpty();
     }
 }

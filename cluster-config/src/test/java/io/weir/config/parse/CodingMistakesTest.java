@@ -55,7 +55,7 @@ class CodingMistakesTest {
             decompress: {}                                  | routes[0].policies               | both of the kind decompress
             """)
     void eachMistakeIsFoundWhereItIs(String rule, String where, String message) {
-        assertThat(DocumentReader.read(document(rule), "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(document(rule), "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo(where);
             assertThat(mistake.toString()).contains(message);
         });
@@ -63,7 +63,7 @@ class CodingMistakesTest {
 
     @Test
     void whatIsNotSaidIsAsUsual() {
-        var policies = DocumentReader.read(document("compress: { encodings: [gzip], types: [Text/*] }"), "t.yaml")
+        var policies = ConfigReader.read(document("compress: { encodings: [gzip], types: [Text/*] }"), "t.yaml")
                 .orThrow()
                 .policies();
         assertThat(policies)

@@ -91,7 +91,7 @@ class ConfigCheckerTest {
         for (int i = 0; i < 100; i++) {
             text.append("  - { name: r%1$d, match: { path: /r%1$d }, respond: {} }\n".formatted(i));
         }
-        assertThat(Warnings.of(DocumentReader.read(text.toString(), "t.yaml").orThrow()))
+        assertThat(Warnings.of(ConfigReader.read(text.toString(), "t.yaml").orThrow()))
                 .hasSize(21)
                 .endsWith("and 80 more of the kind");
     }

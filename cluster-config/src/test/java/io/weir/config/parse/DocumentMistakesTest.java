@@ -35,7 +35,7 @@ class DocumentMistakesTest {
                   - { name: a, match: { path: /a, methods: [get] }, to: orders }
                 """;
 
-        List<Mistake> mistakes = DocumentReader.read(text, "weir.yaml").mistakes();
+        List<Mistake> mistakes = ConfigReader.read(text, "weir.yaml").mistakes();
 
         assertThat(mistakes)
                 .extracting(mistake -> mistake.line() + " " + mistake.path())
@@ -60,11 +60,10 @@ class DocumentMistakesTest {
     @Test
     void whatIsExpectedInsteadOfAnUnknownFieldIsNamedOnce() {
         String text = "weir: 1\nlisteners: [{ name: a, adress: \"0.0.0.0:80\" }]\n";
-        assertThat(DocumentReader.read(text, "weir.yaml").mistakes())
-                .anySatisfy(mistake -> assertThat(mistake.toString())
-                        .contains("did you mean address?")
-                        .containsOnlyOnce("name, address,")
-                        .doesNotContain("address, address"));
+        assertThat(ConfigReader.read(text, "weir.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
+                .contains("did you mean address?")
+                .containsOnlyOnce("name, address,")
+                .doesNotContain("address, address"));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -191,7 +190,7 @@ class DocumentMistakesTest {
         String text = "weir: 1\n"
                 + line.replace("/{x}}, respond", "/{x}\"}, respond").replace("path: /a/{x}", "path: \"/a/{x}");
 
-        List<Mistake> mistakes = DocumentReader.read(text, "t.yaml").mistakes();
+        List<Mistake> mistakes = ConfigReader.read(text, "t.yaml").mistakes();
 
         assertThat(mistakes).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo(where);
@@ -203,7 +202,7 @@ class DocumentMistakesTest {
     @ParameterizedTest
     @ValueSource(strings = {"$apr1$abcdefgh$0123456789abcdefghijkl", "{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g="})
     void aPasswordOfHtpasswdThatIsNotTakenIsToldWhichKindsAre(String hash) {
-        assertThat(DocumentReader.read("weir: 1\nconsumers: [{name: a, basic: {password: '" + hash + "'}}]", "t.yaml")
+        assertThat(ConfigReader.read("weir: 1\nconsumers: [{name: a, basic: {password: '" + hash + "'}}]", "t.yaml")
                         .mistakes())
                 .singleElement()
                 .satisfies(mistake -> {
@@ -226,7 +225,7 @@ class DocumentMistakesTest {
                   - { name: a, match: { path: /a }, policies: [limit, tenant, plans, gold], respond: {} }
                 """;
 
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .hasSize(4)
                 .extracting(Mistake::expected)
                 .containsOnly("an authenticate policy as well");
@@ -266,7 +265,7 @@ class DocumentMistakesTest {
         String text = "weir: 1\npolicies: [{ name: a, authorize: " + rule + " }]\n";
         String path = "policies[0].authorize" + (where == null ? "" : where);
 
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo(path);
             assertThat(mistake.message()).contains(message);
         });
@@ -294,7 +293,7 @@ class DocumentMistakesTest {
                   - { name: f, match: { path: /f }, policies: [what], respond: {} }
                 """;
 
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .extracting(mistake -> mistake.path() + " " + mistake.expected())
                 .containsExactly(
                         "routes[0].policies an authenticate policy as well",
@@ -305,12 +304,12 @@ class DocumentMistakesTest {
 
     @Test
     void aKeyThatIsThereTwiceIsAMistakeInYamlAndInJson() {
-        assertThat(DocumentReader.read("weir: 1\nroutes: []\nroutes: []\n", "t.yaml")
+        assertThat(ConfigReader.read("weir: 1\nroutes: []\nroutes: []\n", "t.yaml")
                         .mistakes())
                 .extracting(Mistake::toString)
                 .containsExactly(
                         "t.yaml:3:1: routes: appears twice; the first one is in line 2 (expected each field once)");
-        assertThat(DocumentReader.read("{\"weir\": 1,\n \"routes\": [],\n \"routes\": []}", "t.json")
+        assertThat(ConfigReader.read("{\"weir\": 1,\n \"routes\": [],\n \"routes\": []}", "t.json")
                         .mistakes())
                 .extracting(Mistake::line)
                 .containsExactly(3);
@@ -318,15 +317,14 @@ class DocumentMistakesTest {
 
     @Test
     void textThatIsNoDocumentIsOneMistakeWithItsPlace() {
-        assertThat(DocumentReader.read("weir: 1\nroutes: [\n", "t.yaml").mistakes())
+        assertThat(ConfigReader.read("weir: 1\nroutes: [\n", "t.yaml").mistakes())
                 .hasSize(1);
-        Mistake json = DocumentReader.read("{\"weir\": 1,\n  oops}", "t.json")
-                .mistakes()
-                .get(0);
+        Mistake json =
+                ConfigReader.read("{\"weir\": 1,\n  oops}", "t.json").mistakes().get(0);
         assertThat(json.line()).isEqualTo(2);
-        assertThat(DocumentReader.read("", "t.yaml").mistakes()).isNotEmpty();
-        assertThat(DocumentReader.read("just words", "t.yaml").mistakes()).isNotEmpty();
-        assertThat(DocumentReader.read("routes: []", "t.yaml").mistakes())
+        assertThat(ConfigReader.read("", "t.yaml").mistakes()).isNotEmpty();
+        assertThat(ConfigReader.read("just words", "t.yaml").mistakes()).isNotEmpty();
+        assertThat(ConfigReader.read("routes: []", "t.yaml").mistakes())
                 .extracting(Mistake::path)
                 .containsExactly("weir");
     }
@@ -339,16 +337,15 @@ class DocumentMistakesTest {
             bomb.append("a").append(i).append(": &a").append(i).append(" [").append((before + ", ").repeat(9));
             bomb.append(before).append("]\n");
         }
-        assertThat(DocumentReader.read(bomb.toString(), "t.yaml")
+        assertThat(ConfigReader.read(bomb.toString(), "t.yaml")
                         .mistakes()
                         .get(0)
                         .message())
                 .contains("once aliases are expanded");
-        assertThat(DocumentReader.read("[".repeat(100_000), "t.yaml").mistakes())
+        assertThat(ConfigReader.read("[".repeat(100_000), "t.yaml").mistakes()).hasSize(1);
+        assertThat(ConfigReader.read("{\"a\":".repeat(100_000), "t.json").mistakes())
                 .hasSize(1);
-        assertThat(DocumentReader.read("{\"a\":".repeat(100_000), "t.json").mistakes())
-                .hasSize(1);
-        assertThat(DocumentReader.read("a: &a [*a]", "t.yaml").mistakes()).isNotEmpty();
+        assertThat(ConfigReader.read("a: &a [*a]", "t.yaml").mistakes()).isNotEmpty();
     }
 
     @Test
@@ -356,8 +353,8 @@ class DocumentMistakesTest {
         String routes = "weir: 1\nroutes: [{ name: a, match: { path: /a }, respond: { status: 200 } }]\n";
         AtomicLong collections = new AtomicLong();
         HeapGuard full = new HeapGuard(collections::getAndIncrement, () -> 2, 1);
-        assertThatThrownBy(() -> DocumentReader.read(routes, "t.yaml", full)).isInstanceOf(HeapFullException.class);
-        assertThat(DocumentReader.read(routes, "t.yaml").mistakes()).isEmpty();
+        assertThatThrownBy(() -> ConfigReader.read(routes, "t.yaml", full)).isInstanceOf(HeapFullException.class);
+        assertThat(ConfigReader.read(routes, "t.yaml").mistakes()).isEmpty();
     }
 
     @Test
@@ -368,7 +365,7 @@ class DocumentMistakesTest {
                 upstreams: [{ name: a, endpoints: &both [127.0.0.1:1, 127.0.0.1:2] }, { name: b, endpoints: *both }]
                 routes: &routes [{ name: a, match: { path: /a }, to: a }]
                 """;
-        GatewayConfig document = DocumentReader.read(text, "t.yaml").orThrow();
+        GatewayConfig document = ConfigReader.read(text, "t.yaml").orThrow();
         assertThat(document.upstreams().get(1).endpoints())
                 .isEqualTo(document.upstreams().get(0).endpoints())
                 .hasSize(2);
@@ -379,6 +376,6 @@ class DocumentMistakesTest {
     void tagsCreateNothing() {
         String text = "weir: 1\nroutes: !!javax.script.ScriptEngineManager [!!java.net.URL [\"http://127.0.0.1\"]]\n";
 
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).isNotEmpty();
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).isNotEmpty();
     }
 }

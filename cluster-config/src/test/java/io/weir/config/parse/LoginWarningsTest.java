@@ -16,7 +16,7 @@ class LoginWarningsTest {
     private static List<String> warnings(String policies, String... routes) {
         String text = "weir: 1\nupstreams: [{ name: b, endpoints: [\"127.0.0.1:1\"] }]\npolicies:\n" + policies
                 + "routes:\n  - { " + String.join(" }\n  - { ", routes) + " }\n";
-        ParseResult result = DocumentReader.read(text, "w.yaml");
+        ParseResult result = ConfigReader.read(text, "w.yaml");
         List<String> lines = ConfigChecker.lines(result, "w.yaml");
         assertThat(lines.get(0)).startsWith("w.yaml: valid");
         return lines.subList(1, lines.size());

@@ -37,7 +37,7 @@ class RouteTiesTest {
                 + "- {name: one, match: {" + one + "}, respond: {}}\n- {name: other, match: {" + other
                 + "}, respond: {}}\n";
 
-        ParseResult result = DocumentReader.read(text, "t.yaml");
+        ParseResult result = ConfigReader.read(text, "t.yaml");
 
         assertThat(result.mistakes()).as(reason).hasSize(tie ? 1 : 0);
     }
@@ -55,7 +55,7 @@ class RouteTiesTest {
                   - { name: help, match: { path: /orders/help }, to: a }
                 """;
 
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .extracting(Mistake::line)
                 .containsExactly(5, 6);
     }
@@ -72,7 +72,7 @@ class RouteTiesTest {
         }
         long start = System.nanoTime();
 
-        assertThat(DocumentReader.read(text.toString(), "t.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(text.toString(), "t.yaml").mistakes()).isEmpty();
         assertThat((System.nanoTime() - start) / 1_000_000)
                 .as("a bound that only something quadratic breaks")
                 .isLessThan(10_000);

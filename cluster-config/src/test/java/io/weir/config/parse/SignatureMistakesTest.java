@@ -76,11 +76,11 @@ class SignatureMistakesTest {
         assertMistake(two, "consumers[1].signature-keys[0].id", "the same signature key id");
         String rotated = "weir: 1\nconsumers: [{ name: a, " + key.formatted("a")
                 + ", { id: k, algorithm: ed25519, public-key: \"file:b\" }] }]\n";
-        assertThat(DocumentReader.read(rotated, "t.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(rotated, "t.yaml").mistakes()).isEmpty();
     }
 
     private static void assertMistake(String text, String path, String message) {
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo(path);
             assertThat(mistake.toString()).contains(message);
         });

@@ -55,7 +55,7 @@ class TcpMistakesTest {
         proxy-protocol: accept                                          | proxy-protocol     | needs trusted
         """)
     void eachMistakeOfAListenerIsFoundWhereItIs(String listener, String where, String message) {
-        assertThat(DocumentReader.read(document(listener, ""), "t.yaml").mistakes())
+        assertThat(ConfigReader.read(document(listener, ""), "t.yaml").mistakes())
                 .anySatisfy(mistake -> {
                     assertThat(mistake.path()).isEqualTo("listeners[0]." + where);
                     assertThat(mistake.toString()).contains(message);
@@ -78,7 +78,7 @@ class TcpMistakesTest {
         proxy-protocol: v2, health: { active: { path: / } }          | upstreams[0].proxy-protocol | HTTP or gRPC probes
         """)
     void eachMistakeOfItsUpstreamIsFoundWhereItIs(String upstream, String where, String message) {
-        assertThat(DocumentReader.read(document("tcp: { to: db }", ", " + upstream), "t.yaml")
+        assertThat(ConfigReader.read(document("tcp: { to: db }", ", " + upstream), "t.yaml")
                         .mistakes())
                 .anySatisfy(mistake -> {
                     assertThat(mistake.path()).isEqualTo(where);
@@ -101,14 +101,14 @@ class TcpMistakesTest {
         """)
     void whatHasAMeaningIsTaken(String listener, String upstream) {
         String text = document(listener, upstream == null ? "" : upstream);
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).isEmpty();
     }
 
     @Test
     void aRouteCannotBeOfAListenerThatTakesNoRequests() {
         String text = document("tcp: { to: db }", "")
                 + "routes: [{ name: r, match: { path: /, listeners: [raw] }, to: db }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
                 .contains("listener \"raw\" has tcp and serves no HTTP requests"));
     }
 
@@ -116,7 +116,7 @@ class TcpMistakesTest {
     void requestsCannotGoWhereAHeaderIsExpected() {
         String text = document("tcp: { to: db }", ", proxy-protocol: v2")
                 + "routes: [{ name: r, match: { path: / }, to: db }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> assertThat(mistake.toString())
                 .contains("upstream \"db\" has proxy-protocol, which only tcp listeners send"));
     }
 }

@@ -59,7 +59,7 @@ class TokenMistakesTest {
         """)
     void eachMistakeIsFoundWhereItIs(String credential, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, authenticate: { any-of: [{ " + credential + " }] } }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo("policies[0].authenticate.any-of[0]." + where);
             assertThat(mistake.toString()).contains(message);
         });
@@ -79,7 +79,7 @@ class TokenMistakesTest {
         """)
     void whatIsRightIsRead(String credential, String reason) {
         String text = "weir: 1\npolicies: [{ name: a, authenticate: { any-of: [{ " + credential + " }] } }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).as(reason).isEmpty();
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).as(reason).isEmpty();
     }
 
     @Test
@@ -91,7 +91,7 @@ class TokenMistakesTest {
                   - { name: a, jwt: [{ issuer: i, subject: s }] }
                   - { name: b, jwt: [{ issuer: i, subject: s }] }
                 """;
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .anySatisfy(mistake -> assertThat(mistake.toString()).contains("the same subject is in line 3"));
     }
 
@@ -106,7 +106,7 @@ class TokenMistakesTest {
             })
     void noMistakeRepeatsThePasswordOfAnUrl(String credential) {
         String text = "weir: 1\npolicies: [{ name: a, authenticate: { any-of: [{ " + credential + " }] } }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .extracting(Mistake::toString)
                 .anyMatch(mistake -> mistake.contains("//***@host"))
                 .noneMatch(mistake -> mistake.contains("PASS") || mistake.contains("WORD"));

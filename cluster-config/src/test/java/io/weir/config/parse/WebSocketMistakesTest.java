@@ -40,7 +40,7 @@ class WebSocketMistakesTest {
             {}                      | routes[1].policies             | both of the kind websocket
             """)
     void eachMistakeIsFoundWhereItIs(String rule, String where, String message) {
-        assertThat(DocumentReader.read(document(rule), "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(document(rule), "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo(where);
             assertThat(mistake.toString()).contains(message);
         });
@@ -48,7 +48,7 @@ class WebSocketMistakesTest {
 
     @Test
     void whatIsNotSaidIsAsItIsWithoutThePolicy() {
-        var policies = DocumentReader.read(document("{ lifetime: 1d }"), "t.yaml")
+        var policies = ConfigReader.read(document("{ lifetime: 1d }"), "t.yaml")
                 .orThrow()
                 .policies();
         assertThat(policies)

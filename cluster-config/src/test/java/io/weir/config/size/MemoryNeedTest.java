@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemoryNeedTest {
     private static final long MIB = 1 << 20;
-    private static final GatewayConfig ONE = DocumentReader.read(
+    private static final GatewayConfig ONE = ConfigReader.read(
                     """
                     weir: 1
                     upstreams: [{ name: a, endpoints: [127.0.0.1:1] }]
@@ -48,7 +48,7 @@ class MemoryNeedTest {
 
     @Test
     void countsEndpointsConsumersAndTheirCredentials() {
-        GatewayConfig endpoints = DocumentReader.read(
+        GatewayConfig endpoints = ConfigReader.read(
                         "weir: 1\nupstreams: [{ name: a, endpoints: [127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3] }]",
                         "e.yaml")
                 .orThrow();

@@ -6,8 +6,8 @@ import io.weir.config.formation.NodeSettingsReader;
 import io.weir.config.formation.NodeSettingsReader.SettingSources;
 import io.weir.config.formation.NodeSettingsReader.SettingsException;
 import io.weir.config.parse.ConfigChecker;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentReader;
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.telemetry.Logging;
@@ -79,7 +79,7 @@ final class NodeCommand implements Callable<Integer> {
     private static Configuration document(Path file) {
         try {
             String text = NamedFiles.text("weir.node.document", file);
-            ParseResult result = DocumentReader.read(text, file.toString());
+            ParseResult result = ConfigReader.read(text, file.toString());
             return result.document()
                     .map(document -> new Configuration(text, document))
                     .orElseThrow(() -> new UnusableDocument(ConfigChecker.lines(result, file.toString())));

@@ -18,7 +18,7 @@ class DocumentFuzzTest {
             boolean yaml = random.nextBoolean();
             String text = MutatedText.of(yaml ? example : json, random);
 
-            ParseResult result = DocumentReader.read(text, yaml ? "fuzz.yaml" : "fuzz.json");
+            ParseResult result = ConfigReader.read(text, yaml ? "fuzz.yaml" : "fuzz.json");
 
             assertThat(result.document().isPresent())
                     .as("seed " + seed)
@@ -27,7 +27,7 @@ class DocumentFuzzTest {
                 for (String copy : List.of(
                         DocumentText.json(text, DocumentText.Secrets.SHOWN),
                         DocumentText.yaml(text, DocumentText.Secrets.SHOWN))) {
-                    assertThat(DocumentReader.read(copy, "copy").document())
+                    assertThat(ConfigReader.read(copy, "copy").document())
                             .as("seed " + seed + "\n" + text + "\n---\n" + copy)
                             .isEqualTo(result.document());
                 }

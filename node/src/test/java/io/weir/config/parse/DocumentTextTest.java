@@ -40,9 +40,9 @@ class DocumentTextTest {
     }
 
     private static void assertCopies(String text) {
-        ParseResult meant = DocumentReader.read(text, "t.yaml");
+        ParseResult meant = ConfigReader.read(text, "t.yaml");
         for (String copy : List.of(DocumentText.json(text, Secrets.SHOWN), DocumentText.yaml(text, Secrets.SHOWN))) {
-            assertThat(DocumentReader.read(copy, "t.yaml").document()).as(copy).isEqualTo(meant.document());
+            assertThat(ConfigReader.read(copy, "t.yaml").document()).as(copy).isEqualTo(meant.document());
         }
     }
 

@@ -46,14 +46,14 @@ class EarlierNamesTest {
     })
     void meansTheSame(String now, String earlier) {
         assertThat(TEXT).contains(now);
-        assertThat(DocumentReader.read(TEXT.replace(now, earlier), "t.yaml").orThrow())
-                .isEqualTo(DocumentReader.read(TEXT, "t.yaml").orThrow());
+        assertThat(ConfigReader.read(TEXT.replace(now, earlier), "t.yaml").orThrow())
+                .isEqualTo(ConfigReader.read(TEXT, "t.yaml").orThrow());
     }
 
     @Test
     void bothNamesAreOneTooMany() {
         String both = TEXT.replace("panic-threshold: 30%", "panic-threshold: 30%, panic: 40%");
-        assertThat(DocumentReader.read(both, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(both, "t.yaml").mistakes())
                 .singleElement()
                 .hasToString(
                         "t.yaml:7:37: upstreams[0].health.panic: is also set as panic-threshold, its new name (expected one of the two names)");
@@ -62,7 +62,7 @@ class EarlierNamesTest {
     @Test
     void aMistakeNamesTheFieldAsItIsWritten() {
         String wrong = TEXT.replace("panic-threshold: 30%", "panic: many");
-        assertThat(DocumentReader.read(wrong, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(wrong, "t.yaml").mistakes())
                 .singleElement()
                 .extracting(Mistake::path)
                 .isEqualTo("upstreams[0].health.panic");

@@ -61,7 +61,7 @@ class RevisionReaderTest {
             String text = first;
             for (int i = 0; i < 3; i++) {
                 String next = edited(text, random);
-                ParseResult fresh = DocumentReader.read(next, "t.yaml");
+                ParseResult fresh = ConfigReader.read(next, "t.yaml");
 
                 ParseResult read = reader.read(next, "t.yaml", live);
 
@@ -104,7 +104,7 @@ class RevisionReaderTest {
 
         assertThat(shared(first, second)).containsExactly(0, 1, 2, 3, 4, 5, 8, 9, 10);
         assertThat(shared(second, third)).containsExactly(0, 3, 4, 5, 6, 7, 8, 9, 10);
-        assertThat(third).isEqualTo(DocumentReader.read(again, "t.yaml").orThrow());
+        assertThat(third).isEqualTo(ConfigReader.read(again, "t.yaml").orThrow());
     }
 
     /** Which routes are the very objects of the earlier document. */
@@ -122,7 +122,7 @@ class RevisionReaderTest {
         String twice = DOCUMENT.replace("name: r9 ", "name: r1 ");
 
         assertThat(reader.read(twice, "t.yaml", GatewayConfig.EMPTY).mistakes())
-                .isEqualTo(DocumentReader.read(twice, "t.yaml").mistakes())
+                .isEqualTo(ConfigReader.read(twice, "t.yaml").mistakes())
                 .isNotEmpty();
     }
 }

@@ -73,7 +73,7 @@ final class RewriteMistakesTest {
         """)
     void eachMistakeIsFoundWhereItIs(String policy, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, rewrite: " + policy + " }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo("policies[0].rewrite" + (where.isEmpty() ? "" : "." + where));
             assertThat(mistake.toString()).contains(message);
         });
@@ -119,7 +119,7 @@ final class RewriteMistakesTest {
                   - { name: grpc, transcode: { descriptors: "file:a.pb", services: [a.B] } }
                 """
                         .formatted(policies, variable);
-        ParseResult result = DocumentReader.read(text, "t.yaml");
+        ParseResult result = ConfigReader.read(text, "t.yaml");
         if (message.isEmpty()) {
             assertThat(result.mistakes()).isEmpty();
         } else {
@@ -139,8 +139,8 @@ final class RewriteMistakesTest {
                 apis: [{ name: b, path: /b, versions: [{ name: v1, policies: [%s], to: up }] }]
                 policies: [{ name: x, rewrite: { request: { path: "/c/{path.**}" } } }]
                 """;
-        assertThat(DocumentReader.read(text.formatted(""), "t.yaml").mistakes()).isEmpty();
-        assertThat(DocumentReader.read(text.formatted("x"), "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text.formatted(""), "t.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(text.formatted("x"), "t.yaml").mistakes())
                 .anySatisfy(mistake -> assertThat(mistake.toString()).contains("the rewrite of the version itself"));
     }
 
@@ -150,7 +150,7 @@ final class RewriteMistakesTest {
                 + "policies: [{ name: a, rewrite: { request: { headers: { set: { X-A: \"{query.a|\\r"
                 + "\\n"
                 + "}\" } } } } }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .anySatisfy(mistake -> assertThat(mistake.toString()).contains("invalid header value"));
     }
 
@@ -162,7 +162,7 @@ final class RewriteMistakesTest {
                 routes: [{ name: r, match: { path: "/a" }, policies: [x], respond: { status: 200 } }]
                 policies: [{ name: x, rewrite: { request: { path: "/b" } } }]
                 """;
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .anySatisfy(mistake -> assertThat(mistake.toString()).contains("\"x\" has nothing to rewrite"));
     }
 }

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.weir.config.model.HostPort;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentReader;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.ConfigDesk.Outcome;
 import io.weir.node.state.Spread;
@@ -190,7 +190,7 @@ class AdminServerTest {
         assertThat(answer.headers().firstValue("Content-Type")).hasValue(type);
         if (!type.contains("problem")) {
             assertThat(answer.headers().firstValue("ETag")).hasValue("\"r12\"");
-            assertThat(DocumentReader.read(answer.body(), "x").orThrow()).isEqualTo(node.live.document());
+            assertThat(ConfigReader.read(answer.body(), "x").orThrow()).isEqualTo(node.live.document());
         }
     }
 
@@ -280,7 +280,7 @@ class AdminServerTest {
         assertThat(answer.statusCode()).isEqualTo(422);
         JsonNode errors = json(answer).path("errors");
         assertThat(errors.size())
-                .isEqualTo(DocumentReader.read(wrong, "x").mistakes().size())
+                .isEqualTo(ConfigReader.read(wrong, "x").mistakes().size())
                 .isGreaterThan(3);
         assertThat(errors.get(0).path("line").asInt()).isEqualTo(3);
         assertThat(errors.get(0).path("message").asText()).isNotEmpty();

@@ -1,8 +1,8 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.Policy;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentReader;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.AdminPorts.NodeFacts;
 import io.weir.node.decide.health.Drain;
@@ -141,7 +141,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
 
     @Override
     public ParseResult read(String text, String fileName) {
-        return DocumentReader.read(text, fileName);
+        return ConfigReader.read(text, fileName);
     }
 
     @Override

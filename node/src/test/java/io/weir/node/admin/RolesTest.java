@@ -2,8 +2,8 @@ package io.weir.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentReader;
 import io.weir.config.parse.DocumentText;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.ConfigDesk;
@@ -143,7 +143,7 @@ class RolesTest {
                         .header("Authorization", "Bearer " + node.tokens.secretOf("b-" + role.word(), role)));
                 String whole = answer.body().replace(DocumentText.HIDDEN, hash);
                 assertThat(answer.body().contains(hash)).isEqualTo(role == AdminRole.ADMIN);
-                assertThat(DocumentReader.read(whole, "x.yaml").orThrow()).isEqualTo(configuration.document());
+                assertThat(ConfigReader.read(whole, "x.yaml").orThrow()).isEqualTo(configuration.document());
             }
         }
     }

@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigChecker;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.ExampleBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.Tour;
@@ -60,7 +60,7 @@ class VersionMigrationExampleTest {
     /** What {@code weir check} prints, without starting it. */
     private static String check(String file) throws IOException {
         String text = Files.readString(Path.of("..", file));
-        return String.join("\n", ConfigChecker.lines(DocumentReader.read(text, file), file)) + "\n";
+        return String.join("\n", ConfigChecker.lines(ConfigReader.read(text, file), file)) + "\n";
     }
 
     private String run(String command) throws IOException, InterruptedException {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.testkit.FakePorts;
@@ -124,7 +124,7 @@ class FilterOrderTest {
     }
 
     private static GatewayConfig read(String text) {
-        return DocumentReader.read(text, "test.yaml").orThrow();
+        return ConfigReader.read(text, "test.yaml").orThrow();
     }
 
     private static String filters(GatewayConfig document, String head) {

@@ -6,7 +6,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Route.Action;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitAnswer;
@@ -197,7 +197,7 @@ final class SnapshotCompilerTest {
     }
 
     private static GatewayConfig read(String text) {
-        return DocumentReader.read(text, "test.yaml").orThrow();
+        return ConfigReader.read(text, "test.yaml").orThrow();
     }
 
     private @Nullable RoutePlan find(Snapshot snapshot, String head) {

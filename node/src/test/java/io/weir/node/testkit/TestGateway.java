@@ -4,7 +4,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.uring.IoUring;
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.HostPort;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.accept.ListenerSet;
@@ -234,7 +234,7 @@ public final class TestGateway implements AutoCloseable {
     /** A document that could be made live. */
     public synchronized ListenerSet.Staged stage(String document) {
         Snapshot snapshot = filtered(compiler.compile(
-                ++revision, "", DocumentReader.read(document, "test.yaml").orThrow()));
+                ++revision, "", ConfigReader.read(document, "test.yaml").orThrow()));
         ListenerSet.Staged sockets = plane.stage(snapshot.listeners());
         return new ListenerSet.Staged() {
             @Override

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.testkit.Gzip;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.TestBackend;
@@ -194,7 +194,7 @@ final class CachedAsUncachedTest {
             for (int round = 0; round < rounds; round++) {
                 Random random = new Random(seed + round);
                 String document = document(random);
-                if (!DocumentReader.read(document, "random.yaml").mistakes().isEmpty()) {
+                if (!ConfigReader.read(document, "random.yaml").mistakes().isEmpty()) {
                     continue; // of policies that do not go together
                 }
                 valid++;

@@ -2,7 +2,7 @@ package io.weir.policy.transform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +49,7 @@ final class BodyStepsMistakesTest {
         """)
     void eachMistakeIsFoundWhereItIs(String body, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, transform: { request: { body: " + body + " } } }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo("policies[0].transform.request." + where);
             assertThat(mistake.toString()).contains(message);
         });
@@ -86,7 +86,7 @@ final class BodyStepsMistakesTest {
     }
 
     private static ParseResult read(String policies, String body) {
-        return DocumentReader.read(
+        return ConfigReader.read(
                 """
                 weir: 1
                 upstreams: [{ name: up, endpoints: ["127.0.0.1:1"] }]

@@ -2,7 +2,7 @@ package io.weir.policy.transform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,7 +43,7 @@ final class TransformMistakesTest {
         """)
     void eachMistakeIsFoundWhereItIs(String policy, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, " + policy + " }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.toString()).contains(message);
             assertThat(mistake.path()).isEqualTo("policies[0]." + where);
         });
@@ -65,7 +65,7 @@ final class TransformMistakesTest {
                 + " { name: b, transform: { response: { offer: [text/xml] } } },"
                 + " { name: json, transcode: { descriptors: \"file:a.pb\", services: [a.B] } }]\n"
                 + "routes: [{ name: r, match: { path: /** }, " + route + " }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes())
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes())
                 .anySatisfy(mistake -> assertThat(mistake.toString()).contains("routes[0].policies: ", message));
     }
 
@@ -79,13 +79,13 @@ final class TransformMistakesTest {
             })
     void theseAreGood(String fields) {
         String text = "weir: 1\npolicies: [{ name: a, transform: { " + fields + " } }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).isEmpty();
     }
 
     @Test
     void whatIsOfferedComesFromWhatIsSentUnlessThatIsAForm() {
         String text = "weir: 1\npolicies: [{ name: a, transform: { request: { accept: [text/xml], to: "
                 + "application/x-www-form-urlencoded }, response: { offer: [text/xml] } } }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).isEmpty();
     }
 }

@@ -3,7 +3,7 @@ package io.weir.node.app.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,7 +30,7 @@ class DemoPlanTest {
         assertThat(document)
                 .contains("127.0.0.1:20000", "127.0.0.1:20363", "127.0.0.1:21021", "127.0.0.1:21023")
                 .doesNotContain("127.0.0.1:8080", "127.0.0.1:8443", "127.0.0.1:910");
-        assertThat(DocumentReader.read(document, "weir.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(document, "weir.yaml").mistakes()).isEmpty();
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.weir.config.model.Certificate.Source.Acme;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.acme.BoundedClient.WholeBody;
 import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.secret.LocalSecrets;
@@ -43,7 +43,7 @@ final class AcmeClientTest {
     private static Acme terms(String directory, String more) {
         String text = "weir: 1\ncertificates: [{ name: x, acme: { hosts: [shop.test], directory: \"" + directory + "\""
                 + more + " } }]\n";
-        return (Acme) DocumentReader.read(text, "test.yaml")
+        return (Acme) ConfigReader.read(text, "test.yaml")
                 .orThrow()
                 .certificates()
                 .get(0)

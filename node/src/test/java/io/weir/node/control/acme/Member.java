@@ -1,7 +1,7 @@
 package io.weir.node.control.acme;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.certificates.CertificateRegister;
 import io.weir.node.control.certificates.ClusterChallenges;
 import io.weir.node.control.certificates.KeptCertificates;
@@ -53,12 +53,12 @@ record Member(
     /** Loads the document's certificates, as a node does that stages it; what is due is ordered from {@link #begin} on. */
     void load(String document) {
         certificates
-                .stage(DocumentReader.read(document, "test.yaml").orThrow(), true)
+                .stage(ConfigReader.read(document, "test.yaml").orThrow(), true)
                 .activate();
     }
 
     void begin(String document) {
-        live.set(DocumentReader.read(document, "test.yaml").orThrow());
+        live.set(ConfigReader.read(document, "test.yaml").orThrow());
     }
 
     TlsPorts tls() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.acme.OrderRun.Outcome;
 import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.certificates.KeptCertificates;
@@ -58,7 +58,7 @@ final class OrderRunTest {
         String text = "weir: 1\ncertificates: [{ name: shop, acme: { hosts: [shop.test], directory: \""
                 + server.directory() + "\" } }]\n";
         Certificate certificate =
-                DocumentReader.read(text, "test.yaml").orThrow().certificates().get(0);
+                ConfigReader.read(text, "test.yaml").orThrow().certificates().get(0);
         return run.order(certificate, (Acme) certificate.source());
     }
 

@@ -1,7 +1,7 @@
 package io.weir.node.control.acme;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.acme.OrderRun.Outcome;
 import io.weir.node.control.acme.Orderer.OrderCommand;
 import io.weir.node.control.acme.Orderer.OrderPorts;
@@ -34,7 +34,7 @@ final class OrdererTest {
             server.twist((path, usual) ->
                     path.equals("/order") ? Reply.problem(429, "rateLimited", "\"wait\"", Map.of()) : usual);
             String acme = "acme: { hosts: [shop.test], directory: \"" + server.directory() + "\" }";
-            GatewayConfig document = DocumentReader.read(
+            GatewayConfig document = ConfigReader.read(
                             "weir: 1\ncertificates: [{ name: shop, " + acme + " }, { name: broken, " + acme + " }]\n",
                             "test.yaml")
                     .orThrow();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.secret.ClusterVault;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.state.CertificateDesk;
@@ -67,7 +67,7 @@ final class CertificateRegisterTest {
     }
 
     private static GatewayConfig document(String... certificates) {
-        return DocumentReader.read("weir: 1\ncertificates: [" + String.join(", ", certificates) + "]\n", "test.yaml")
+        return ConfigReader.read("weir: 1\ncertificates: [" + String.join(", ", certificates) + "]\n", "test.yaml")
                 .orThrow();
     }
 

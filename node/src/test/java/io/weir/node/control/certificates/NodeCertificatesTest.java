@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.state.Sealing;
@@ -64,7 +64,7 @@ final class NodeCertificatesTest {
 
     private static GatewayConfig document(String... certificates) {
         String text = "weir: 1\ncertificates: [" + String.join(", ", certificates) + "]\n";
-        return DocumentReader.read(text, "test.yaml").orThrow();
+        return ConfigReader.read(text, "test.yaml").orThrow();
     }
 
     private static GatewayConfig files(String name, String file) {

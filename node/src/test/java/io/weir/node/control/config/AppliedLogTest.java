@@ -3,8 +3,8 @@ package io.weir.node.control.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentReader;
 import io.weir.node.control.config.AgentWork.AppliedLog;
 import io.weir.node.state.ConfigDesk;
 import io.weir.protocol.cluster.ConfigMark;
@@ -19,8 +19,7 @@ class AppliedLogTest {
         String routes = IntStream.range(0, count)
                 .mapToObj(i -> "{name: r" + i + ", match: {path: /" + i + "}, respond: {body: x}}")
                 .collect(Collectors.joining(","));
-        return DocumentReader.read("weir: 1\nroutes: [" + routes + "]\n", "test")
-                .orThrow();
+        return ConfigReader.read("weir: 1\nroutes: [" + routes + "]\n", "test").orThrow();
     }
 
     private static String line(long before, GatewayConfig from, GatewayConfig to) {

@@ -3,7 +3,7 @@ package io.weir.node.decide.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +31,7 @@ final class CoverageTest {
     }
 
     private static GatewayConfig document(String tls) {
-        return DocumentReader.read(
+        return ConfigReader.read(
                         """
                         weir: 1
                         certificates:

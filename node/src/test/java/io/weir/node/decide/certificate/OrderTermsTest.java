@@ -3,7 +3,7 @@ package io.weir.node.decide.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Certificate.Source.Acme;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +14,7 @@ final class OrderTermsTest {
 
     private static Acme acme(String fields) {
         String text = "weir: 1\ncertificates: [{ name: x, acme: { " + fields + " } }]\n";
-        return (Acme) DocumentReader.read(text, "test.yaml")
+        return (Acme) ConfigReader.read(text, "test.yaml")
                 .orThrow()
                 .certificates()
                 .get(0)

@@ -2,7 +2,7 @@ package io.weir.node.decide.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.decide.certificate.Coverage.Provability;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +29,7 @@ final class ProvabilityTest {
         String document = "weir: 1\nlisteners: [" + listeners + "]\ncertificates: [{ name: shop, acme: { directory: "
                 + "\"https://acme.test/dir\", hosts: [a.test], challenge: " + challenge + " } }]\n";
         List<String> lines =
-                Provability.doubts(DocumentReader.read(document, "test.yaml").orThrow());
+                Provability.doubts(ConfigReader.read(document, "test.yaml").orThrow());
         if (doubt == null) {
             assertThat(lines).as(why).isEmpty();
         } else {

@@ -2,7 +2,7 @@ package io.weir.node.decide.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.decide.route.SpellingWorld.Habit;
 import io.weir.node.filter.SnapshotCompiler;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -46,7 +46,7 @@ final class PathSpellingsRandomTest {
             boolean declared = random.nextBoolean();
             String document = world.document("127.0.0.1:1", declared ? backend : null);
             Routing routing = compiler.compile(
-                            1, "", DocumentReader.read(document, "test.yaml").orThrow())
+                            1, "", ConfigReader.read(document, "test.yaml").orThrow())
                     .routing();
             for (int i = 0; i < 200; i++) {
                 ParsedRequest head = parsed(world.path());

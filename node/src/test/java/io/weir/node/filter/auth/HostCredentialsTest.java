@@ -2,7 +2,7 @@ package io.weir.node.filter.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.filter.auth.WithholdFilter.HostCredentials;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HostCredentialsTest {
-    private static final HostCredentials POLICIES = new HostCredentials(DocumentReader.read(
+    private static final HostCredentials POLICIES = new HostCredentials(ConfigReader.read(
                     """
                     weir: 1
                     listeners: [{ name: public, address: "127.0.0.1:0" }]

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import org.junit.jupiter.api.Test;
 
 final class CachePolicyIdentityTest {
@@ -16,7 +16,7 @@ final class CachePolicyIdentityTest {
                 """
                         .formatted(key);
         return ((CachePolicy)
-                        DocumentReader.read(text, "t.yaml").orThrow().policies().get(0))
+                        ConfigReader.read(text, "t.yaml").orThrow().policies().get(0))
                 .identity();
     }
 

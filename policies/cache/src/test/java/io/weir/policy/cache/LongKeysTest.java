@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.http.FieldName;
 import java.lang.ref.WeakReference;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Clients choose how long keys are: what a cache notes about thousands of them must not have them on the heap. */
 final class LongKeysTest {
     private static CacheStore store() {
-        Policy policy = DocumentReader.read(
+        Policy policy = ConfigReader.read(
                         "weir: 1\npolicies: [ { name: cache, cache: { memory: 1MiB } } ]\n", "test.yaml")
                 .orThrow()
                 .policies()

@@ -2,7 +2,7 @@ package io.weir.policy.graphql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a {@code graphql} policy says, and what it cannot say. */
 final class GraphqlMistakesTest {
     private static ParseResult read(String policy) {
-        return DocumentReader.read(
+        return ConfigReader.read(
                 "weir: 1\npolicies:\n  - { name: queries, graphql: %s }\n".formatted(policy), "weir.yaml");
     }
 

@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ final class GrpcMistakesTest {
         """)
     void eachMistakeIsFoundWhereItIs(String policy, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, " + policy + " }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo("policies[0]." + where);
             assertThat(mistake.toString()).contains(message);
         });
@@ -60,7 +60,7 @@ final class GrpcMistakesTest {
     }
 
     private static ParseResult read(String protocol, String policies) {
-        return DocumentReader.read(
+        return ConfigReader.read(
                 """
                 weir: 1
                 listeners: [{ name: l, address: "127.0.0.1:1" }]

@@ -2,7 +2,7 @@ package io.weir.policy.requestid;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ParseResult.Mistake;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +74,7 @@ class RequestIdMistakesTest {
     private static String all(String configuration) {
         return String.join(
                 "\n",
-                DocumentReader.read(configuration, "t.yaml").mistakes().stream()
+                ConfigReader.read(configuration, "t.yaml").mistakes().stream()
                         .map(Mistake::toString)
                         .toList());
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.JsonSource;
+import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.ContractText;
-import io.weir.config.parse.DocumentReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +44,7 @@ final class ValidateMistakesTest {
         """)
     void eachMistakeIsFoundWhereItIs(String policy, String where, String message) {
         String text = "weir: 1\npolicies: [{ name: a, validate: " + policy + " }]\n";
-        assertThat(DocumentReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
+        assertThat(ConfigReader.read(text, "t.yaml").mistakes()).anySatisfy(mistake -> {
             assertThat(mistake.path()).isEqualTo("policies[0].validate" + (where == null ? "" : where));
             assertThat(mistake.toString()).contains(message);
         });
@@ -56,7 +56,7 @@ final class ValidateMistakesTest {
                 + "policies: [{ name: a, validate: { schema: { enum: [1, \"1\", 1.5, true, \"true\", ~, x,"
                 + " 2026-01-01] } } }]\n";
         Validation policy = (Validation)
-                DocumentReader.read(text, "t.yaml").orThrow().policies().get(0);
+                ConfigReader.read(text, "t.yaml").orThrow().policies().get(0);
         assertThat(policy.contract()).hasValueSatisfying(contract -> assertThat(((Validation.Schema) contract).source())
                 .isEqualTo(new JsonSource.Inline("{\"enum\":[1,\"1\",1.5,true,\"true\",null,\"x\",\"2026-01-01\"]}")));
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
-import io.weir.config.parse.DocumentReader;
+import io.weir.config.parse.ConfigReader;
 import io.weir.node.filter.auth.token.Sessions.KeptClaims;
 import io.weir.policy.api.support.Claims;
 import java.util.List;
@@ -19,7 +19,7 @@ final class KeptClaimsTest {
     }
 
     private static Credential.Oidc policy(String further) {
-        Policy policy = DocumentReader.read(
+        Policy policy = ConfigReader.read(
                         """
                         weir: 1
                         policies:

@@ -13,13 +13,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Parses and validates a YAML or JSON configuration, reporting all errors at once. Stateless, thread-safe. */
-public final class DocumentReader {
+public final class ConfigReader {
     /** Enough for about 100,000 routes. */
     public static final int MAX_CHARACTERS = 16 * 1024 * 1024;
 
     private static final String VERSION = "weir: 1, the version of the configuration format";
 
-    private DocumentReader() {}
+    private ConfigReader() {}
 
     /**
      * @param fileName used in errors; {@code .json} forces JSON, otherwise the format is detected

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class DocumentReaderTest {
+class ConfigReaderTest {
     private static final Path EXAMPLE = Path.of("../examples/weir.yaml");
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class DocumentReaderTest {
 
     @Test
     void theExampleDocumentIsValid() throws Exception {
-        ParseResult result = DocumentReader.read(Files.readString(EXAMPLE), "weir.yaml");
+        ParseResult result = ConfigReader.read(Files.readString(EXAMPLE), "weir.yaml");
 
         assertThat(result.mistakes()).isEmpty();
         GatewayConfig document = result.orThrow();
@@ -64,7 +64,7 @@ class DocumentReaderTest {
                 """
                         .formatted("/a~0".repeat(50_000), path);
 
-        assertThat(DocumentReader.read(document, "weir.yaml").mistakes()).isEmpty();
+        assertThat(ConfigReader.read(document, "weir.yaml").mistakes()).isEmpty();
     }
 
     @Test
@@ -179,10 +179,10 @@ class DocumentReaderTest {
                 routes: [ { name: r, match: { path: /** }, to: a } ]
                 """;
 
-        assertThat(DocumentReader.read(json, "x.json").orThrow()).isEqualTo(read(yaml));
+        assertThat(ConfigReader.read(json, "x.json").orThrow()).isEqualTo(read(yaml));
     }
 
     private static GatewayConfig read(String text) {
-        return DocumentReader.read(text, "test.yaml").orThrow();
+        return ConfigReader.read(text, "test.yaml").orThrow();
     }
 }
