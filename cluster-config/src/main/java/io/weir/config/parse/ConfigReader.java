@@ -55,7 +55,7 @@ public final class ConfigReader {
             throw new SyntaxException(Position.START, message);
         }
         boolean named = fileName.toLowerCase(Locale.ROOT).endsWith(".json");
-        boolean json = named || DocumentText.isJson(text);
+        boolean json = named || ConfigText.isJson(text);
         return json ? JsonTree.read(text, mistakes, lists) : YamlTree.read(text, mistakes, lists);
     }
 

@@ -20,7 +20,7 @@ public final class NamedFiles {
      */
     public static String text(String setting, Path file) throws IOException {
         try {
-            return DocumentText.stripBom(Files.readString(file));
+            return ConfigText.stripBom(Files.readString(file));
         } catch (IOException e) {
             throw new IOException(setting + ": " + unreadable(file, e), e);
         }

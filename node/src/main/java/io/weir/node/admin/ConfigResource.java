@@ -2,9 +2,9 @@ package io.weir.node.admin;
 
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ConfigurationSchema;
-import io.weir.config.parse.DocumentText;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.config.parse.Warnings;
@@ -84,7 +84,7 @@ final class ConfigResource {
         boolean isAdmin = call.caller().role().mayDo(AdminRole.ADMIN);
         String shown = isAdmin && form == DocumentForm.of(text)
                 ? text
-                : form.copy(text, isAdmin ? DocumentText.Secrets.SHOWN : DocumentText.Secrets.HIDDEN);
+                : form.copy(text, isAdmin ? ConfigText.Secrets.SHOWN : ConfigText.Secrets.HIDDEN);
         return Answers.text(200, form == DocumentForm.JSON ? Answers.JSON : Answers.YAML, shown);
     }
 

@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.parse.DocumentText;
+import io.weir.config.parse.ConfigText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ final class DocumentBody {
 
     private static String text(HttpEntity.Strict entity) {
         try {
-            return DocumentText.stripBom(decoded(entity.getData().toArrayUnsafe()));
+            return ConfigText.stripBom(decoded(entity.getData().toArrayUnsafe()));
         } catch (CharacterCodingException e) {
             throw Refusal.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
         }

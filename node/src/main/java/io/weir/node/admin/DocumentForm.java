@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.config.parse.DocumentText;
+import io.weir.config.parse.ConfigText;
 import java.util.Locale;
 import java.util.Set;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -38,12 +38,12 @@ enum DocumentForm {
     }
 
     static DocumentForm of(String text) {
-        return DocumentText.isJson(text) ? JSON : YAML;
+        return ConfigText.isJson(text) ? JSON : YAML;
     }
 
     /** Converts the text to this format, dropping comments. */
-    String copy(String text, DocumentText.Secrets secrets) {
-        return this == JSON ? DocumentText.json(text, secrets) : DocumentText.yaml(text, secrets);
+    String copy(String text, ConfigText.Secrets secrets) {
+        return this == JSON ? ConfigText.json(text, secrets) : ConfigText.yaml(text, secrets);
     }
 
     /** The client's preferred format. Defaults to the text's own, or to YAML for single-line JSON, which is hard to read. */

@@ -12,7 +12,7 @@ class DocumentFuzzTest {
     @Test
     void whateverIsDoneToADocumentItIsReadOrItsMistakesAreTold() throws Exception {
         String example = Files.readString(Path.of("../examples/weir.yaml"));
-        String json = DocumentText.json(example, DocumentText.Secrets.SHOWN);
+        String json = ConfigText.json(example, ConfigText.Secrets.SHOWN);
         for (long seed = 0; seed < 1_500; seed++) {
             Random random = new Random(seed);
             boolean yaml = random.nextBoolean();
@@ -25,8 +25,8 @@ class DocumentFuzzTest {
                     .isEqualTo(result.mistakes().isEmpty());
             if (result.document().isPresent()) {
                 for (String copy : List.of(
-                        DocumentText.json(text, DocumentText.Secrets.SHOWN),
-                        DocumentText.yaml(text, DocumentText.Secrets.SHOWN))) {
+                        ConfigText.json(text, ConfigText.Secrets.SHOWN),
+                        ConfigText.yaml(text, ConfigText.Secrets.SHOWN))) {
                     assertThat(ConfigReader.read(copy, "copy").document())
                             .as("seed " + seed + "\n" + text + "\n---\n" + copy)
                             .isEqualTo(result.document());

@@ -50,7 +50,7 @@ class RevisionReaderTest {
     void aChangedTextMeansWhatItMeansToOneWhoReadsItForTheFirstTime() {
         String flows = BEGIN + "consumers:\n" + lines(3, RevisionReaderTest::consumer) + "routes:\n"
                 + lines(15, RevisionReaderTest::flow);
-        String json = DocumentText.json(DOCUMENT, DocumentText.Secrets.SHOWN);
+        String json = ConfigText.json(DOCUMENT, ConfigText.Secrets.SHOWN);
         int valid = 0;
         for (long seed = 0; seed < 800; seed++) {
             Random random = new Random(seed);

@@ -3,8 +3,8 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
+import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentText;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.ConfigDesk;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -141,7 +141,7 @@ class RolesTest {
                 HttpResponse<String> answer = admin.send(admin.anonymous("/v1/config")
                         .header("Accept", form)
                         .header("Authorization", "Bearer " + node.tokens.secretOf("b-" + role.word(), role)));
-                String whole = answer.body().replace(DocumentText.HIDDEN, hash);
+                String whole = answer.body().replace(ConfigText.HIDDEN, hash);
                 assertThat(answer.body().contains(hash)).isEqualTo(role == AdminRole.ADMIN);
                 assertThat(ConfigReader.read(whole, "x.yaml").orThrow()).isEqualTo(configuration.document());
             }

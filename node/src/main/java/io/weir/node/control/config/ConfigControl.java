@@ -3,8 +3,8 @@ package io.weir.node.control.config;
 import io.weir.config.change.ConfigDiff;
 import io.weir.config.change.ConfigDiff.ResourceChange;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigText;
 import io.weir.config.parse.Configuration;
-import io.weir.config.parse.DocumentText;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.control.config.ConfigWriter.WriterView;
 import io.weir.node.state.ConfigDesk;
@@ -191,7 +191,7 @@ public final class ConfigControl implements ConfigDesk {
     private String text(Configuration configuration) {
         for (Member member : Cluster.get(system).state().getMembers()) {
             if (!member.hasRole(ConfigAgentMessage.READS_YAML)) {
-                return DocumentText.json(configuration.text(), DocumentText.Secrets.SHOWN);
+                return ConfigText.json(configuration.text(), ConfigText.Secrets.SHOWN);
             }
         }
         return configuration.text();

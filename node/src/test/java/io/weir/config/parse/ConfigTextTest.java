@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.config.parse.DocumentText.Secrets;
+import io.weir.config.parse.ConfigText.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class DocumentTextTest {
+class ConfigTextTest {
     private static final String TEXT =
             """
             # ours
@@ -41,7 +41,7 @@ class DocumentTextTest {
 
     private static void assertCopies(String text) {
         ParseResult meant = ConfigReader.read(text, "t.yaml");
-        for (String copy : List.of(DocumentText.json(text, Secrets.SHOWN), DocumentText.yaml(text, Secrets.SHOWN))) {
+        for (String copy : List.of(ConfigText.json(text, Secrets.SHOWN), ConfigText.yaml(text, Secrets.SHOWN))) {
             assertThat(ConfigReader.read(copy, "t.yaml").document()).as(copy).isEqualTo(meant.document());
         }
     }
@@ -50,10 +50,10 @@ class DocumentTextTest {
     void writesJsonOnOneLineAndYamlInBlocks() {
         String text =
                 "weir: 1 # one\nupstreams: [ { name: a, endpoints: [ '[::1]:80', b:81 ], timeouts: { idle: 010 } } ]\n";
-        assertThat(DocumentText.json(text, Secrets.SHOWN))
+        assertThat(ConfigText.json(text, Secrets.SHOWN))
                 .isEqualTo("{\"weir\":1,\"upstreams\":[{\"name\":\"a\",\"endpoints\":[\"[::1]:80\",\"b:81\"],"
                         + "\"timeouts\":{\"idle\":\"010\"}}]}");
-        assertThat(DocumentText.yaml(DocumentText.json(text, Secrets.SHOWN), Secrets.SHOWN))
+        assertThat(ConfigText.yaml(ConfigText.json(text, Secrets.SHOWN), Secrets.SHOWN))
                 .isEqualTo(
                         """
                         weir: 1
@@ -73,12 +73,12 @@ class DocumentTextTest {
         for (String text : List.of(
                 TEXT.replace("$2y", "GUESS"),
                 aliased.replace("x: &all", "consumers: &all").replace("consumers: *all\n", ""))) {
-            assertThat(DocumentText.json(text, Secrets.HIDDEN))
+            assertThat(ConfigText.json(text, Secrets.HIDDEN))
                     .doesNotContain("GUESS")
-                    .contains(DocumentText.HIDDEN);
-            assertThat(DocumentText.yaml(text, Secrets.HIDDEN))
+                    .contains(ConfigText.HIDDEN);
+            assertThat(ConfigText.yaml(text, Secrets.HIDDEN))
                     .doesNotContain("GUESS")
-                    .contains(DocumentText.HIDDEN);
+                    .contains(ConfigText.HIDDEN);
         }
     }
 }

@@ -26,7 +26,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * Converts valid configuration text between YAML and JSON, dropping comments. The stored text stays as submitted.
  * {@link ConfigReader} gives the same result for both. Stateless, thread-safe.
  */
-public final class DocumentText {
+public final class ConfigText {
     /** Replaces a password hash; matches no password. */
     public static final String HIDDEN = "hidden";
 
@@ -36,7 +36,7 @@ public final class DocumentText {
     private static final Pattern JSON_NUMBER = Pattern.compile("-?(?:0|[1-9][0-9]*)(?:\\.[0-9]+)?(?:[eE][+-]?[0-9]+)?");
     private static final Resolver RESOLVER = new Resolver();
 
-    private DocumentText() {}
+    private ConfigText() {}
 
     /** Whether secrets are redacted. */
     public enum Secrets {
@@ -99,7 +99,7 @@ public final class DocumentText {
 
     private static Tree withoutSecrets(String field, Tree item) {
         return field.equals("consumers")
-                ? with(item, "basic", basic -> with(basic, "password", DocumentText::hidden))
+                ? with(item, "basic", basic -> with(basic, "password", ConfigText::hidden))
                 : item;
     }
 
