@@ -41,7 +41,7 @@ final class AuthenticateReader {
         Mistakes mistakes = fields.mistakes();
         fields.pairs("forward", "a mapping such as { X-User: \"{claim.email}\" }", (name, text, place) -> {
             Optional<IdentityTemplate> template = Terms.headerValue(text).flatMap(IdentityTemplate::parse);
-            if (EditedHead.addableHeader(name).isEmpty()) {
+            if (HeaderEditTarget.addableHeader(name).isEmpty()) {
                 mistakes.add(place, "cannot be forwarded", Terms.FIELD);
             } else if (template.isEmpty()) {
                 mistakes.add(place, "is not a template", TEMPLATE);

@@ -167,7 +167,7 @@ final class CredentialReader {
             Credential read = new Credential.ForwardAuth(
                     fields.required("url", WebAddresses::any, WebAddresses.ANY, NOWHERE),
                     fields.has("copy-request-headers") ? asked : REQUEST_FIELDS,
-                    fields.words("copy-response-headers", FIELDS, EditedHead::addableHeader),
+                    fields.words("copy-response-headers", FIELDS, HeaderEditTarget::addableHeader),
                     fields.value("consumer-header", ForwardAuthReader::field, Terms.FIELD),
                     fields.value("timeout", IntrospectionReader::timeout, IntrospectionReader.TIMEOUTS)
                             .orElse(TIMEOUT),

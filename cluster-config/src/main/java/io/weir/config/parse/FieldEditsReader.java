@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
-import io.weir.config.parse.EditedHead.EditKind;
+import io.weir.config.parse.HeaderEditTarget.EditKind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +15,9 @@ final class FieldEditsReader {
     /** The policy {@code headers}. */
     static Policy.Headers policy(String name, Fields fields) {
         Policy.Headers headers = new Policy.Headers(
-                name, read(fields, "request", EditedHead.REQUEST), read(fields, "response", EditedHead.ANSWER));
+                name,
+                read(fields, "request", HeaderEditTarget.REQUEST),
+                read(fields, "response", HeaderEditTarget.ANSWER));
         fields.end();
         if (headers.request().isEmpty() && headers.response().isEmpty()) {
             fields.mistakes().add(fields.place(), "has no edits", "request or response with set, add, remove");
@@ -23,13 +25,13 @@ final class FieldEditsReader {
         return headers;
     }
 
-    static FieldEdits read(Fields parent, String field, EditedHead head) {
+    static FieldEdits read(Fields parent, String field, HeaderEditTarget head) {
         return parent.child(field, "a mapping with set, add and remove")
                 .map(fields -> edits(fields, head))
                 .orElse(FieldEdits.NONE);
     }
 
-    private static FieldEdits edits(Fields fields, EditedHead head) {
+    private static FieldEdits edits(Fields fields, HeaderEditTarget head) {
         List<String> remove = head.removed(fields);
         FieldEdits edits = new FieldEdits(
                 values(fields, "set", head, EditKind.SET), values(fields, "add", head, EditKind.ADD), remove);
@@ -37,7 +39,7 @@ final class FieldEditsReader {
         return edits;
     }
 
-    private static Map<String, String> values(Fields fields, String field, EditedHead head, EditKind how) {
+    private static Map<String, String> values(Fields fields, String field, HeaderEditTarget head, EditKind how) {
         Mistakes mistakes = fields.mistakes();
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> spelled = new LinkedHashMap<>();

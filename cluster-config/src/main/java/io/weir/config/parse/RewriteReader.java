@@ -7,7 +7,7 @@ import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
-import io.weir.config.parse.EditedHead.EditKind;
+import io.weir.config.parse.HeaderEditTarget.EditKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -148,26 +148,26 @@ public final class RewriteReader {
         private final Fields fields;
 
         /** Null when editing a query. */
-        private final @Nullable EditedHead head;
+        private final @Nullable HeaderEditTarget head;
 
-        private TemplateEditsReader(Fields fields, @Nullable EditedHead head) {
+        private TemplateEditsReader(Fields fields, @Nullable HeaderEditTarget head) {
             this.fields = fields;
             this.head = head;
         }
 
         static TemplateEdits requestFields(Fields parent) {
-            return read(parent, "headers", EditedHead.REQUEST);
+            return read(parent, "headers", HeaderEditTarget.REQUEST);
         }
 
         static TemplateEdits answerFields(Fields parent) {
-            return read(parent, "headers", EditedHead.BACKENDS_ANSWER);
+            return read(parent, "headers", HeaderEditTarget.BACKENDS_ANSWER);
         }
 
         static TemplateEdits query(Fields parent) {
             return read(parent, "query", null);
         }
 
-        private static TemplateEdits read(Fields parent, String field, @Nullable EditedHead head) {
+        private static TemplateEdits read(Fields parent, String field, @Nullable HeaderEditTarget head) {
             return parent.child(field, EDITS)
                     .map(child -> new TemplateEditsReader(child, head).edits())
                     .orElse(TemplateEdits.NONE);
@@ -183,7 +183,7 @@ public final class RewriteReader {
         }
 
         private String names() {
-            return head == null ? PARAMETER : EditedHead.NAME;
+            return head == null ? PARAMETER : HeaderEditTarget.NAME;
         }
 
         private Optional<String> name(String text) {
@@ -207,7 +207,7 @@ public final class RewriteReader {
                 if (isGood(EditKind.RENAME, name, place) && isNew(name, seen, place)) {
                     if (name(value).isEmpty()) {
                         mistakes().add(place, "is renamed to an invalid name", names());
-                    } else if (head == EditedHead.REQUEST && plain(name).equals("cookie")) {
+                    } else if (head == HeaderEditTarget.REQUEST && plain(name).equals("cookie")) {
                         mistakes().add(place, "contains the gateway's own cookies; it cannot be renamed", "");
                     } else if (plain(name).equals(plain(value)) || targets.contains(plain(value))) {
                         mistakes()
@@ -229,7 +229,7 @@ public final class RewriteReader {
             Map<String, String> seen = new TreeMap<>();
             fields.pairs(field, "a mapping of names to values", (name, value, place) -> {
                 if (isGood(how, name, place) && isNew(name, seen, place)) {
-                    TemplateReader.read(mistakes(), place, value, head == EditedHead.BACKENDS_ANSWER)
+                    TemplateReader.read(mistakes(), place, value, head == HeaderEditTarget.BACKENDS_ANSWER)
                             .filter(template -> checkLiterals(template, place))
                             .ifPresent(template -> templates.put(name, template));
                 }

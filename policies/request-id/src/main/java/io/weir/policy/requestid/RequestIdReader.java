@@ -4,8 +4,8 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
-import io.weir.config.parse.EditedHead;
 import io.weir.config.parse.Fields;
+import io.weir.config.parse.HeaderEditTarget;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Terms;
 import java.util.Collection;
@@ -87,7 +87,7 @@ final class RequestIdReader {
     private static Optional<String> header(String text) {
         return text.equalsIgnoreCase(RequestIdPolicy.HEADER)
                 ? Optional.of(text)
-                : EditedHead.addableHeader(text).filter(name -> FREE.matcher(name.toLowerCase(Locale.ROOT))
+                : HeaderEditTarget.addableHeader(text).filter(name -> FREE.matcher(name.toLowerCase(Locale.ROOT))
                         .matches());
     }
 }

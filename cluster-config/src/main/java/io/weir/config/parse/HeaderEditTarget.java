@@ -11,7 +11,7 @@ import java.util.Set;
  * The message whose headers are edited, with the restrictions on headers that the gateway manages. Some of those may be
  * replaced; none may be duplicated.
  */
-public enum EditedHead {
+public enum HeaderEditTarget {
     /** The upstream request. */
     REQUEST,
     /** The client response. */
