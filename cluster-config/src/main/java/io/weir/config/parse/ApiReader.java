@@ -113,8 +113,8 @@ final class ApiReader {
                 sunset,
                 RouteReader.policies(fields),
                 rewrite(fields, path, versioning, name, isDefault),
-                FieldEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                FieldEditsReader.read(fields, "response-headers", HeaderEditTarget.ANSWER),
+                HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
+                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.ANSWER),
                 adapt);
         fields.reserved("timeouts", "retry", "openapi", "metadata").end();
         return version;

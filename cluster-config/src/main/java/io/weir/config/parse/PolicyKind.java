@@ -97,7 +97,7 @@ public record PolicyKind<P extends Policy>(
                             AuthorizeReader::read,
                             Rule.GUARDS)
                     .needsConsumer(policy -> policy.rule().requiresIdentity()),
-            of("headers", Policy.Headers.class, "a mapping with request and response", FieldEditsReader::policy),
+            of("headers", Policy.Headers.class, "a mapping with request and response", HeaderEditsReader::policy),
             of(
                     "address",
                     ProtectionPolicy.Address.class,

@@ -45,8 +45,8 @@ final class RouteReader {
                 policies,
                 action,
                 rewrite,
-                FieldEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
-                FieldEditsReader.read(fields, "response-headers", HeaderEditTarget.ANSWER));
+                HeaderEditsReader.read(fields, "request-headers", HeaderEditTarget.REQUEST),
+                HeaderEditsReader.read(fields, "response-headers", HeaderEditTarget.ANSWER));
         fields.reserved("timeouts", "retry", "cache", "mirror", "priority", "cors", "hedge", "metadata")
                 .end();
         fields.reading().checks().route(route, fields.place("policies"), fields.place());

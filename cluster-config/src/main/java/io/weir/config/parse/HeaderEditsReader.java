@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Reads {@code { set: {NAME: value}, add: {NAME: value}, remove: [NAME] }}. */
-final class FieldEditsReader {
-    private FieldEditsReader() {}
+final class HeaderEditsReader {
+    private HeaderEditsReader() {}
 
     /** The policy {@code headers}. */
     static Policy.Headers policy(String name, Fields fields) {
