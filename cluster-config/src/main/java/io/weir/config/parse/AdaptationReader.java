@@ -6,7 +6,7 @@ import io.weir.config.model.AdaptationRule;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.AdaptationRuleReader.Side;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Place.ConfigPath;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,14 +33,14 @@ final class AdaptationReader {
 
     private AdaptationReader() {}
 
-    static Adaptation read(Fields fields) {
+    static Adaptation read(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         int before = mistakes.count();
         String from = fields.required("from", Terms::name, "the name of another version of this api", "");
         int most = (int) NumberFields.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
         boolean file = fields.tree("examples") instanceof Tree.Scalar;
         List<AdaptationRule> request = rules(fields, "request", Side.REQUEST);
-        List<Fields> places = new ArrayList<>();
+        List<MappingReader> places = new ArrayList<>();
         Adaptation adaptation = new Adaptation(
                 from,
                 most,
@@ -63,11 +63,11 @@ final class AdaptationReader {
         return adaptation;
     }
 
-    private static List<AdaptationRule> rules(Fields fields, String field, Side side) {
+    private static List<AdaptationRule> rules(MappingReader fields, String field, Side side) {
         List<AdaptationRule> rules = new ArrayList<>();
-        List<Fields> items = new ArrayList<>();
+        List<MappingReader> items = new ArrayList<>();
         fields.items(field, "rules", (item, at) -> {
-            Fields rule = Fields.of(fields.reading(), item, at, AdaptationRuleReader.EXPECTED);
+            MappingReader rule = MappingReader.of(fields.reading(), item, at, AdaptationRuleReader.EXPECTED);
             items.add(rule);
             AdaptationRuleReader.read(rule, side).ifPresent(rules::add);
             return rule;
@@ -81,8 +81,8 @@ final class AdaptationReader {
         return rules;
     }
 
-    static Adaptation.Example example(Reading reading, Tree item, ConfigPath at, List<Fields> places) {
-        Fields fields = Fields.of(reading, item, at, EXAMPLES);
+    static Adaptation.Example example(Reading reading, Tree item, ConfigPath at, List<MappingReader> places) {
+        MappingReader fields = MappingReader.of(reading, item, at, EXAMPLES);
         places.add(fields);
         boolean request = fields.has("request");
         if (request == fields.has("response")) {
@@ -102,7 +102,7 @@ final class AdaptationReader {
         return example;
     }
 
-    private static String json(Fields fields, String field) {
+    private static String json(MappingReader fields, String field) {
         if (!fields.has(field)) {
             fields.missing(field, "a JSON value");
         }
@@ -110,7 +110,7 @@ final class AdaptationReader {
         return tree == null ? "{}" : JsonValues.text(tree, fields.place(field).path(), fields.mistakes());
     }
 
-    private static void verify(Adaptation adaptation, Fields fields, List<Fields> places) {
+    private static void verify(Adaptation adaptation, MappingReader fields, List<MappingReader> places) {
         AdaptationVerifier proof = new AdaptationVerifier(adaptation);
         verify(proof, adaptation.examples(), places);
         Optional<String> back = proof.checkRoundTrip();
@@ -120,9 +120,9 @@ final class AdaptationReader {
                 "the opposite rules in the opposite order"));
     }
 
-    static void verify(AdaptationVerifier proof, List<Adaptation.Example> examples, List<Fields> places) {
+    static void verify(AdaptationVerifier proof, List<Adaptation.Example> examples, List<MappingReader> places) {
         for (int i = 0; i < places.size(); i++) {
-            Fields at = places.get(i);
+            MappingReader at = places.get(i);
             proof.checkExample(examples.get(i))
                     .ifPresent(wrong -> at.mistake("becomes", "the example " + wrong, "the result of the rules"));
         }
@@ -132,7 +132,7 @@ final class AdaptationReader {
     private static final class PathRules {
         private PathRules() {}
 
-        static void check(Fields fields, String field, List<AdaptationRule> rules) {
+        static void check(MappingReader fields, String field, List<AdaptationRule> rules) {
             Set<String> named = new HashSet<>();
             Set<String> moved = new LinkedHashSet<>();
             Set<String> used = new LinkedHashSet<>();

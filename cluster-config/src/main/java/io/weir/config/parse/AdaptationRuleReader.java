@@ -46,16 +46,16 @@ final class AdaptationRuleReader {
         ANSWER
     }
 
-    private final Fields fields;
+    private final MappingReader fields;
     private final Side side;
 
-    private AdaptationRuleReader(Fields fields, Side side) {
+    private AdaptationRuleReader(MappingReader fields, Side side) {
         this.fields = fields;
         this.side = side;
     }
 
     /** Empty if it is not a valid rule. */
-    static Optional<AdaptationRule> read(Fields rule, Side side) {
+    static Optional<AdaptationRule> read(MappingReader rule, Side side) {
         AdaptationRuleReader reader = new AdaptationRuleReader(rule, side);
         Optional<AdaptationRule> read = reader.rule();
         AdaptationRule.When when = reader.when();
@@ -106,11 +106,11 @@ final class AdaptationRuleReader {
                 .orElse(AdaptationRule.When.ALWAYS);
     }
 
-    private Optional<Fields> in(String word) {
+    private Optional<MappingReader> in(String word) {
         return fields.child(word, "a mapping");
     }
 
-    private AdaptationRule move(Fields of, Word word) {
+    private AdaptationRule move(MappingReader of, Word word) {
         ValuePlace from = place(of, "from");
         ValuePlace to = place(of, "to");
         Form as = of.value("as", AdaptationRuleReader::form, FORM).orElse(Form.AS_IS);
@@ -129,7 +129,7 @@ final class AdaptationRuleReader {
         return new AdaptationRule.Move(word, from, to, as);
     }
 
-    private static void checkBody(Fields of, Word word, ValuePlace from, ValuePlace to) {
+    private static void checkBody(MappingReader of, Word word, ValuePlace from, ValuePlace to) {
         boolean spreads = word == Word.COPY && RulePlaces.isSingle(from);
         if (word == Word.RENAME && !parent(from).equals(parent(to))) {
             of.mistake("to", "is in another object", "the same object, or move in place of rename");
@@ -143,7 +143,7 @@ final class AdaptationRuleReader {
         return slash < 0 ? "none" : place.name().substring(0, slash);
     }
 
-    private AdaptationRule compute(Fields of) {
+    private AdaptationRule compute(MappingReader of) {
         ValuePlace at = at(of);
         String expected = "text with locations in braces, e.g. \"{/first} {/last}\"";
         String template = of.required("value", Terms::any, expected, "");
@@ -177,14 +177,14 @@ final class AdaptationRuleReader {
         return Optional.of(new AdaptationRule.Drop(places));
     }
 
-    private AdaptationRule convert(Fields of) {
+    private AdaptationRule convert(MappingReader of) {
         ValuePlace at = at(of);
         Form to = of.required("to", AdaptationRuleReader::form, FORM, Form.TEXT);
         of.end();
         return new AdaptationRule.Convert(at, to);
     }
 
-    private AdaptationRule map(Fields of) {
+    private AdaptationRule map(MappingReader of) {
         ValuePlace at = at(of);
         Map<String, String> values = new LinkedHashMap<>();
         String expected = "a mapping such as { open: OPEN, closed: CLOSED }";
@@ -202,7 +202,7 @@ final class AdaptationRuleReader {
         return new AdaptationRule.MapValues(at, values, otherwise);
     }
 
-    private AdaptationRule path(Fields of) {
+    private AdaptationRule path(MappingReader of) {
         String from = of.required("from", AdaptationRuleReader::pattern, PathPattern.EXPECTED, "/");
         String to = of.required("to", AdaptationRuleReader::pattern, PathPattern.EXPECTED, "/");
         if (from.endsWith("/**") != to.endsWith("/**")) {
@@ -245,7 +245,7 @@ final class AdaptationRuleReader {
         return Terms.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
     }
 
-    private ValuePlace at(Fields of) {
+    private ValuePlace at(MappingReader of) {
         ValuePlace at = place(of, "at");
         if (at.inBody() && at.name().isEmpty()) {
             of.mistake("at", "is the whole body", "a location inside the body");
@@ -253,13 +253,13 @@ final class AdaptationRuleReader {
         return at;
     }
 
-    private ValuePlace place(Fields of, String field) {
+    private ValuePlace place(MappingReader of, String field) {
         ValuePlace place = of.required(field, ValuePlace::of, side == Side.REQUEST ? PLACE : ANSWER_PLACE, NOWHERE);
         check(of, field, place);
         return place;
     }
 
-    private void check(Fields of, String field, ValuePlace place) {
+    private void check(MappingReader of, String field, ValuePlace place) {
         switch (place.kind()) {
             case BODY -> {}
             case HEADER -> {
@@ -277,7 +277,7 @@ final class AdaptationRuleReader {
     }
 
     /** A JSON value. */
-    private String value(Fields of, String field) {
+    private String value(MappingReader of, String field) {
         if (!of.has(field)) {
             of.missing(field, "a JSON value");
         }

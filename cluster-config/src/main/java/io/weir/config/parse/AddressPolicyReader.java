@@ -10,7 +10,7 @@ final class AddressPolicyReader {
 
     private AddressPolicyReader() {}
 
-    static ProtectionPolicy.Address read(String name, Fields fields) {
+    static ProtectionPolicy.Address read(String name, MappingReader fields) {
         List<String> allow = fields.words("allow", NETWORKS, AddressPolicyReader::networks);
         List<String> deny = fields.words("deny", NETWORKS, AddressPolicyReader::networks);
         fields.end();

@@ -24,7 +24,7 @@ final class ApiReader {
 
     private ApiReader() {}
 
-    static Api read(Fields fields) {
+    static Api read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.API, fields);
         List<String> hosts = RouteReader.hosts(fields);
         String path = fields.required("path", PathPattern::literal, PathPattern.LITERAL, "/");
@@ -42,7 +42,7 @@ final class ApiReader {
         return api;
     }
 
-    private static Api.Versioning versioning(Fields fields) {
+    private static Api.Versioning versioning(MappingReader fields) {
         Api.Versioning versioning = fields.required("by", ApiReader::by, BY, new Api.Versioning(Api.By.PATH, ""));
         fields.end();
         return versioning;
@@ -65,10 +65,11 @@ final class ApiReader {
     }
 
     private static List<Api.Version> versions(
-            Fields fields, String path, Api.Versioning versioning, Map<String, Place> adapted) {
+            MappingReader fields, String path, Api.Versioning versioning, Map<String, Place> adapted) {
         Set<String> seen = new HashSet<>();
         List<Api.Version> versions = fields.items("versions", VERSIONS, (item, at) -> {
-            Fields version = Fields.of(fields.reading(), item, at, "a mapping such as { name: v1, to: orders }");
+            MappingReader version =
+                    MappingReader.of(fields.reading(), item, at, "a mapping such as { name: v1, to: orders }");
             return version(version, path, versioning, seen, adapted);
         });
         if (!fields.has("versions")) {
@@ -84,7 +85,11 @@ final class ApiReader {
     }
 
     private static Api.Version version(
-            Fields fields, String path, Api.Versioning versioning, Set<String> seen, Map<String, Place> adapted) {
+            MappingReader fields,
+            String path,
+            Api.Versioning versioning,
+            Set<String> seen,
+            Map<String, Place> adapted) {
         String name = fields.required("name", Terms::name, Terms.NAME, "");
         if (!name.isEmpty() && !seen.add(name)) {
             fields.mistake("name", "there is another version \"" + name + "\"", "each version once");
@@ -122,7 +127,7 @@ final class ApiReader {
 
     /** A default version is also reachable without its path segment, so only the API's own prefix may be stripped. */
     private static Optional<Rewrite> rewrite(
-            Fields fields, String path, Api.Versioning versioning, String name, boolean isDefault) {
+            MappingReader fields, String path, Api.Versioning versioning, String name, boolean isDefault) {
         boolean named = versioning.by() == Api.By.PATH && !isDefault && !name.isEmpty();
         String begin = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
         return ActionReader.rewrite(fields, PathPattern.of(named ? begin + "/" + name + "/**" : begin + "/**"));
@@ -136,7 +141,7 @@ final class ApiReader {
         private AdaptedVersions() {}
 
         /** Rejects a field that an adapted version inherits from its base version. */
-        static void refuse(Fields fields, String field) {
+        static void refuse(MappingReader fields, String field) {
             if (fields.has(field)) {
                 fields.tree(field);
                 fields.mistake(

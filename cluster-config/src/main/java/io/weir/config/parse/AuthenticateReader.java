@@ -22,7 +22,7 @@ final class AuthenticateReader {
 
     private AuthenticateReader() {}
 
-    static Policy.Authenticate read(String name, Fields fields) {
+    static Policy.Authenticate read(String name, MappingReader fields) {
         boolean forward =
                 fields.value("forward-credentials", Terms::bool, Terms.TRUTH).orElse(false);
         Requirement requirement = branch(fields, 1).orElseGet(Requirement::anyOf);
@@ -36,7 +36,7 @@ final class AuthenticateReader {
         return new Policy.Authenticate(name, requirement, forward, forwarded, guessing);
     }
 
-    private static Map<String, IdentityTemplate> forward(Fields fields) {
+    private static Map<String, IdentityTemplate> forward(MappingReader fields) {
         Map<String, IdentityTemplate> templates = new LinkedHashMap<>();
         Mistakes mistakes = fields.mistakes();
         fields.pairs("forward", "a mapping such as { X-User: \"{claim.email}\" }", (name, text, place) -> {
@@ -52,16 +52,16 @@ final class AuthenticateReader {
         return templates;
     }
 
-    private static Optional<Requirement> branch(Fields fields, int depth) {
+    private static Optional<Requirement> branch(MappingReader fields, int depth) {
         Optional<Requirement> any = items(fields, "any-of", depth).map(Requirement.AnyOf::new);
         Optional<Requirement> all = items(fields, "all-of", depth).map(Requirement.AllOf::new);
         return any.or(() -> all);
     }
 
-    private static Optional<List<Requirement>> items(Fields fields, String field, int depth) {
+    private static Optional<List<Requirement>> items(MappingReader fields, String field, int depth) {
         List<Requirement> read = new ArrayList<>();
         int count = fields.items(field, "credentials, " + CredentialReader.EXPECTED, (item, path) -> {
-                    Fields one = Fields.of(fields.reading(), item, path, CredentialReader.EXPECTED);
+                    MappingReader one = MappingReader.of(fields.reading(), item, path, CredentialReader.EXPECTED);
                     item(one, depth).ifPresent(read::add);
                     return path;
                 })
@@ -72,7 +72,7 @@ final class AuthenticateReader {
         return fields.has(field) ? Optional.of(read) : Optional.empty();
     }
 
-    private static Optional<Requirement> item(Fields fields, int depth) {
+    private static Optional<Requirement> item(MappingReader fields, int depth) {
         boolean nested = fields.has("any-of") || fields.has("all-of");
         if (!nested) {
             return CredentialReader.read(fields).map(Requirement.One::new);
@@ -90,7 +90,7 @@ final class AuthenticateReader {
     }
 
     /** Anonymous admits every request that reaches it, so later items would be unreachable. */
-    private static void checkAnonymous(Requirement requirement, Fields fields) {
+    private static void checkAnonymous(Requirement requirement, MappingReader fields) {
         boolean misplaced = requirement instanceof Requirement.AnyOf any
                 ? any.items().stream()
                                 .limit(Math.max(0, any.items().size() - 1))
@@ -126,7 +126,7 @@ final class AuthenticateReader {
 
         private FailureLimitReader() {}
 
-        static Optional<FailedLoginLimit> read(Fields fields) {
+        static Optional<FailedLoginLimit> read(MappingReader fields) {
             Tree tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
             if (tree == null) {
                 return Optional.of(FailedLoginLimit.DEFAULT);
@@ -137,7 +137,7 @@ final class AuthenticateReader {
             return fields.child("failure-limit", EXPECTED).map(FailureLimitReader::terms);
         }
 
-        private static FailedLoginLimit terms(Fields fields) {
+        private static FailedLoginLimit terms(MappingReader fields) {
             int failures = fields.value(
                             "failures",
                             text -> Terms.integer(text, 1, MAX_FAILURES),

@@ -34,11 +34,11 @@ final class AuthorizeReader {
 
     private AuthorizeReader() {}
 
-    static Policy.Authorize read(String name, Fields fields) {
+    static Policy.Authorize read(String name, MappingReader fields) {
         return new Policy.Authorize(name, rule(fields, 1));
     }
 
-    private static AccessRule rule(Fields fields, int depth) {
+    private static AccessRule rule(MappingReader fields, int depth) {
         if (depth > MAX_DEPTH) {
             fields.mistakes().add(fields.place(), "is nested too deeply", "at most " + MAX_DEPTH + " levels");
             return NOBODY;
@@ -59,21 +59,21 @@ final class AuthorizeReader {
         return rule.orElse(NOBODY);
     }
 
-    private static Optional<List<AccessRule>> items(Fields fields, String field, int depth) {
+    private static Optional<List<AccessRule>> items(MappingReader fields, String field, int depth) {
         if (!fields.has(field)) {
             return Optional.empty();
         }
         List<AccessRule> items = fields.items(
                 field,
                 "conditions",
-                (item, path) -> rule(Fields.of(fields.reading(), item, path, EXPECTED), depth + 1));
+                (item, path) -> rule(MappingReader.of(fields.reading(), item, path, EXPECTED), depth + 1));
         if (items.isEmpty()) {
             fields.mistake(field, "is empty", "at least one condition");
         }
         return Optional.of(items);
     }
 
-    private static Optional<AccessRule> leaf(Fields fields) {
+    private static Optional<AccessRule> leaf(MappingReader fields) {
         return fields.value("anyone", AuthorizeReader::isTrue, "true")
                 .<AccessRule>map(always -> new AccessRule.Anyone())
                 .or(() -> fields.value("authenticated", AuthorizeReader::isTrue, "true")
@@ -89,7 +89,7 @@ final class AuthorizeReader {
                 .or(() -> cel(fields));
     }
 
-    private static Optional<AccessRule> cel(Fields fields) {
+    private static Optional<AccessRule> cel(MappingReader fields) {
         Optional<String> text = fields.value("cel", Optional::of, CEL);
         return text.map(said -> {
             Expression.Checked checked = Expression.check(said);
@@ -106,7 +106,7 @@ final class AuthorizeReader {
         return text.isEmpty() || text.length() > MAX_LENGTH ? Optional.empty() : Optional.of(text);
     }
 
-    private static AccessRule claim(Fields fields) {
+    private static AccessRule claim(MappingReader fields) {
         AccessRule claim = new AccessRule.Claim(
                 fields.required("name", AuthorizeReader::text, TEXT, ""),
                 fields.required("value", AuthorizeReader::text, TEXT, ""));
@@ -114,7 +114,7 @@ final class AuthorizeReader {
         return claim;
     }
 
-    private static Optional<AccessRule> methods(Fields fields) {
+    private static Optional<AccessRule> methods(MappingReader fields) {
         List<String> methods = fields.oneOrMore("method", Terms.METHOD, Terms::method);
         if (fields.isEmptyList("method")) {
             fields.mistake("method", "is empty", "at least one method");
@@ -122,7 +122,7 @@ final class AuthorizeReader {
         return fields.has("method") ? Optional.of(new AccessRule.Method(methods)) : Optional.empty();
     }
 
-    private static AccessRule certificate(Fields fields) {
+    private static AccessRule certificate(MappingReader fields) {
         AccessRule.Certificate rule = new AccessRule.Certificate(
                 fields.value("san", AuthorizeReader::text, TEXT),
                 fields.value("subject", AuthorizeReader::text, TEXT),
@@ -134,7 +134,7 @@ final class AuthorizeReader {
         return rule;
     }
 
-    private static Optional<AccessRule> groups(Fields fields) {
+    private static Optional<AccessRule> groups(MappingReader fields) {
         List<String> groups = fields.words("groups", "a group's name", Terms::name);
         if (!fields.has("groups")) {
             return Optional.empty();

@@ -21,9 +21,9 @@ final class CertificateReader {
 
     private CertificateReader() {}
 
-    static Certificate read(Fields fields) {
+    static Certificate read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.CERTIFICATE, fields);
-        Optional<Fields> acme = fields.child("acme", "directory and hosts");
+        Optional<MappingReader> acme = fields.child("acme", "directory and hosts");
         Certificate.Source source;
         if (acme.isPresent()) {
             source = AcmeReader.read(acme.get());
@@ -34,14 +34,14 @@ final class CertificateReader {
         return new Certificate(name, source);
     }
 
-    private static Certificate.Source uploaded(Fields fields) {
+    private static Certificate.Source uploaded(MappingReader fields) {
         if (!fields.value("uploaded", Terms::bool, Terms.TRUTH).orElse(true)) {
             fields.mistake("uploaded", "is false", "true, or chain and key instead");
         }
         return new Certificate.Source.Uploaded();
     }
 
-    private static Certificate.Source pem(Fields fields) {
+    private static Certificate.Source pem(MappingReader fields) {
         return new Certificate.Source.Pem(
                 fields.required("chain", Terms::secretRef, Terms.SECRET, NOWHERE),
                 fields.required("key", Terms::secretRef, Terms.SECRET, NOWHERE),
@@ -59,7 +59,7 @@ final class CertificateReader {
 
         private AcmeReader() {}
 
-        static Acme read(Fields fields) {
+        static Acme read(MappingReader fields) {
             Acme acme = new Acme(
                     fields.required("directory", WebAddresses::secure, WebAddresses.SECURE, NOWHERE),
                     hosts(fields),
@@ -73,7 +73,7 @@ final class CertificateReader {
             return acme;
         }
 
-        private static List<String> hosts(Fields fields) {
+        private static List<String> hosts(MappingReader fields) {
             if (!fields.has("hosts")) {
                 fields.missing("hosts", "a list of " + HOSTS);
             }
@@ -110,7 +110,7 @@ final class CertificateReader {
             return Terms.oneOf(AcmeKey.values(), AcmeKey::word, text.toLowerCase(Locale.ROOT));
         }
 
-        private static ExternalAccount account(Fields fields) {
+        private static ExternalAccount account(MappingReader fields) {
             ExternalAccount account = new ExternalAccount(
                     fields.required("key-id", Terms::nonEmptyHeaderValue, KEY_ID, "?"),
                     fields.required(

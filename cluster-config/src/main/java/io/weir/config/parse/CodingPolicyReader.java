@@ -3,7 +3,7 @@ package io.weir.config.parse;
 import io.weir.config.model.CodingPolicy.Compress;
 import io.weir.config.model.CodingPolicy.Decompress;
 import io.weir.config.model.ContentCoding;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,7 @@ final class CodingPolicyReader {
 
     private CodingPolicyReader() {}
 
-    static Compress compress(String name, Fields fields) {
+    static Compress compress(String name, MappingReader fields) {
         List<ContentCoding> codings = fields.has("encodings")
                 ? fields.words("encodings", ENCODINGS, CodingPolicyReader::compressing)
                 : Compress.CODINGS;
@@ -44,7 +44,7 @@ final class CodingPolicyReader {
         return compress;
     }
 
-    private static Map<ContentCoding, Integer> levels(Fields fields, List<ContentCoding> codings) {
+    private static Map<ContentCoding, Integer> levels(MappingReader fields, List<ContentCoding> codings) {
         Map<ContentCoding, Integer> levels = new EnumMap<>(ContentCoding.class);
         for (ContentCoding coding : Compress.CODINGS) {
             String field = coding.token();
@@ -60,7 +60,7 @@ final class CodingPolicyReader {
         return levels;
     }
 
-    static Decompress decompress(String name, Fields fields) {
+    static Decompress decompress(String name, MappingReader fields) {
         List<ContentCoding> codings = fields.has("encodings")
                 ? fields.words("encodings", "gzip, deflate, br or zstd", ContentCoding::of)
                 : Decompress.CODINGS;
@@ -74,14 +74,14 @@ final class CodingPolicyReader {
         return decompress;
     }
 
-    private static void once(Fields fields, String field, List<ContentCoding> codings) {
+    private static void once(MappingReader fields, String field, List<ContentCoding> codings) {
         some(fields, field, codings);
         if (codings.stream().distinct().count() != codings.size()) {
             fields.mistake(field, "has an encoding twice", "each once");
         }
     }
 
-    private static void some(Fields fields, String field, List<?> all) {
+    private static void some(MappingReader fields, String field, List<?> all) {
         if (fields.isEmptyList(field) && all.isEmpty()) {
             fields.mistake(field, "is empty", "at least one, or omit the field for the defaults");
         }

@@ -66,7 +66,7 @@ final class ConfigLists implements ListItemSink {
         certificates = list("certificates", CertificateReader::read);
     }
 
-    private <T> Items<T> list(String field, Function<Fields, @Nullable T> read) {
+    private <T> Items<T> list(String field, Function<MappingReader, @Nullable T> read) {
         Items<T> items = new Items<>(read);
         all.put(field, items);
         return items;
@@ -115,7 +115,7 @@ final class ConfigLists implements ListItemSink {
 
     final class Items<T> {
         final List<T> items = new ArrayList<>();
-        private final Function<Fields, @Nullable T> read;
+        private final Function<MappingReader, @Nullable T> read;
         private int[] starts = new int[16];
         private int count;
         private boolean regular = true;
@@ -123,12 +123,12 @@ final class ConfigLists implements ListItemSink {
         private int line;
 
         /** @param read returns null for an invalid item that has no placeholder */
-        Items(Function<Fields, @Nullable T> read) {
+        Items(Function<MappingReader, @Nullable T> read) {
             this.read = read;
         }
 
         void take(Tree item, ConfigPath path) {
-            T value = read.apply(Fields.of(reading, item, path, "a mapping"));
+            T value = read.apply(MappingReader.of(reading, item, path, "a mapping"));
             if (value != null) {
                 items.add(value);
             }
@@ -166,7 +166,7 @@ final class ConfigLists implements ListItemSink {
         private PolicyReader() {}
 
         /** Null if it is not a valid policy. */
-        static @Nullable Policy read(Fields fields) {
+        static @Nullable Policy read(MappingReader fields) {
             String name = fields.reading().names().declare(NameRegistry.Kind.POLICY, fields);
             List<Optional<? extends Policy>> read = PolicyKind.all().stream()
                     .<Optional<? extends Policy>>map(kind -> kind.reader().apply(name, fields))

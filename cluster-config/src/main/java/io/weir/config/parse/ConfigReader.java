@@ -60,7 +60,7 @@ public final class ConfigReader {
     }
 
     private static GatewayConfig document(Reading reading, Tree tree, ConfigLists lists) {
-        Fields fields = Fields.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
+        MappingReader fields = MappingReader.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
         fields.required("weir", text -> Terms.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {
             list.take(item, path); // not streamed, because the list is an alias
@@ -87,7 +87,7 @@ public final class ConfigReader {
     private static final class DefaultsReader {
         private DefaultsReader() {}
 
-        static Defaults read(Fields fields) {
+        static Defaults read(MappingReader fields) {
             Defaults defaults = new Defaults(
                     fields.value("authorize", DefaultsReader::denies, "allow or deny")
                             .orElse(false),

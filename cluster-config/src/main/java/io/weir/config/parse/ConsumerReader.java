@@ -35,12 +35,13 @@ final class ConsumerReader {
 
     private ConsumerReader() {}
 
-    static Consumer read(Fields fields) {
+    static Consumer read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.CONSUMER, fields);
         List<String> groups = fields.words("groups", "a group's name", Terms::name);
         Optional<String> plan = fields.value("plan", Terms::name, Terms.NAME);
         List<Consumer.ApiKey> keys = fields.items("api-keys", "{ sha256: HEX }", (item, path) -> {
-            return key(Fields.of(fields.reading(), item, path, "{ sha256: HEX }; the key itself is never stored"));
+            return key(
+                    MappingReader.of(fields.reading(), item, path, "{ sha256: HEX }; the key itself is never stored"));
         });
         Optional<Consumer.Basic> basic =
                 fields.child("basic", "{ password: HASH }").map(child -> basic(child, name));
@@ -68,7 +69,7 @@ final class ConsumerReader {
                 .forEach(id -> checks.unique(SignatureKeyReader.KEY_ID, id, Place.NOWHERE));
     }
 
-    private static Consumer.ApiKey key(Fields fields) {
+    private static Consumer.ApiKey key(MappingReader fields) {
         String hash = fields.required("sha256", Terms::sha256, HASH, "");
         Optional<String> name = fields.value("name", Terms::name, Terms.NAME);
         Optional<Instant> notBefore = fields.value("not-before", Terms::instant, Terms.INSTANT);
@@ -83,13 +84,13 @@ final class ConsumerReader {
     }
 
     /** Rejects an empty validity period. */
-    static void checkOrder(Fields fields, Optional<Instant> notBefore, Optional<Instant> expires) {
+    static void checkOrder(MappingReader fields, Optional<Instant> notBefore, Optional<Instant> expires) {
         if (notBefore.isPresent() && expires.isPresent() && !notBefore.get().isBefore(expires.get())) {
             fields.mistake("expires", "is not after not-before", "a later time");
         }
     }
 
-    private static Consumer.Basic basic(Fields fields, String consumer) {
+    private static Consumer.Basic basic(MappingReader fields, String consumer) {
         String username =
                 fields.value("username", ConsumerReader::username, USERNAME).orElse(consumer);
         String password = fields.required("password", PasswordHash::accept, PASSWORD, "");
@@ -108,9 +109,9 @@ final class ConsumerReader {
 
         private TokenSubjectReader() {}
 
-        static List<Consumer.TokenSubject> read(Fields fields) {
+        static List<Consumer.TokenSubject> read(MappingReader fields) {
             return fields.items("jwt", EXPECTED, (item, path) -> {
-                Fields subject = Fields.of(fields.reading(), item, path, EXPECTED);
+                MappingReader subject = MappingReader.of(fields.reading(), item, path, EXPECTED);
                 Consumer.TokenSubject read = new Consumer.TokenSubject(
                         subject.required(
                                 "issuer", Terms::nonEmptyHeaderValue, "the issuer, exactly as in the tokens", ""),
@@ -141,11 +142,11 @@ final class ConsumerReader {
 
         private SignatureKeyReader() {}
 
-        static List<SignatureKey> read(Fields fields) {
+        static List<SignatureKey> read(MappingReader fields) {
             Map<String, Integer> counts = new HashMap<>();
             Set<SignatureKey> seen = new HashSet<>();
             return fields.items("signature-keys", ITEM, (item, path) -> {
-                Fields one = Fields.of(fields.reading(), item, path, ITEM);
+                MappingReader one = MappingReader.of(fields.reading(), item, path, ITEM);
                 SignatureKey key = key(one);
                 if (counts.merge(key.id(), 1, Integer::sum) == 1) {
                     fields.reading().checks().unique(KEY_ID, key.id(), one.place("id"));
@@ -157,7 +158,7 @@ final class ConsumerReader {
             });
         }
 
-        private static SignatureKey key(Fields fields) {
+        private static SignatureKey key(MappingReader fields) {
             String id = fields.required("id", SignatureReader::quotable, ID, "");
             SignatureAlgorithm algorithm =
                     fields.required("algorithm", SignatureAlgorithm::of, ALGORITHM, SignatureAlgorithm.ED25519);

@@ -18,7 +18,7 @@ final class CorsReader {
 
     private CorsReader() {}
 
-    static Cors read(String name, Fields fields) {
+    static Cors read(String name, MappingReader fields) {
         if (!fields.has("origins")) {
             fields.missing("origins", "a list of origins, or *");
         }
@@ -42,7 +42,7 @@ final class CorsReader {
 
     /** One or more values, or {@code *} alone. */
     private static List<String> list(
-            Fields fields,
+            MappingReader fields,
             String field,
             String expected,
             Function<String, Optional<String>> parse,
@@ -61,7 +61,7 @@ final class CorsReader {
         return words;
     }
 
-    private static Duration maxAge(Fields fields) {
+    private static Duration maxAge(MappingReader fields) {
         String expected = "a duration with its unit, at most 1d; 0 disables preflight caching";
         return fields.value(
                         "max-age",
@@ -72,12 +72,12 @@ final class CorsReader {
                 .orElse(Cors.MAX_AGE);
     }
 
-    private static boolean truth(Fields fields, String field) {
+    private static boolean truth(MappingReader fields, String field) {
         return fields.value(field, Terms::bool, Terms.TRUTH).orElse(false);
     }
 
     /** Rejects settings that would let any site act as its visitor, or that browsers would misinterpret. */
-    private static void check(Fields fields, Cors cors) {
+    private static void check(MappingReader fields, Cors cors) {
         if (!cors.credentials()) {
             return;
         }

@@ -25,7 +25,7 @@ final class CredentialReader {
     private static final String BY = "san-dns, san-uri, san-email, subject, subject-cn or fingerprint";
 
     /** The reader of one kind. It ends the fields itself and returns empty after an error. */
-    private record Kind(String expected, Function<Fields, Optional<Credential>> read) {}
+    private record Kind(String expected, Function<MappingReader, Optional<Credential>> read) {}
 
     private static final Map<String, Kind> KINDS = new LinkedHashMap<>();
 
@@ -45,11 +45,11 @@ final class CredentialReader {
 
     private CredentialReader() {}
 
-    static Optional<Credential> read(Fields fields) {
+    static Optional<Credential> read(MappingReader fields) {
         Optional<Credential> found = Optional.empty();
         int count = 0;
         for (Map.Entry<String, Kind> kind : KINDS.entrySet()) {
-            Optional<Fields> child = fields.child(kind.getKey(), kind.getValue().expected);
+            Optional<MappingReader> child = fields.child(kind.getKey(), kind.getValue().expected);
             if (child.isPresent()) {
                 found = kind.getValue().read.apply(child.get());
                 count++;
@@ -63,7 +63,7 @@ final class CredentialReader {
         return found;
     }
 
-    private static Optional<Credential> mtls(Fields fields) {
+    private static Optional<Credential> mtls(MappingReader fields) {
         Credential.By by = fields.required("by", CredentialReader::by, BY, Credential.By.FINGERPRINT);
         fields.end();
         return Optional.of(new Credential.Mtls(by));
@@ -73,7 +73,7 @@ final class CredentialReader {
         return Terms.oneOf(Credential.By.values(), EnumNames::of, text);
     }
 
-    private static Optional<Credential> basic(Fields fields) {
+    private static Optional<Credential> basic(MappingReader fields) {
         String realm = fields.value("realm", CredentialReader::realm, "printable ASCII text without \" and \\")
                 .orElse(Credential.Basic.REALM);
         Optional<String> users = fields.value("users", Terms::fileReference, "file:PATH of a file of htpasswd -B");
@@ -85,7 +85,7 @@ final class CredentialReader {
         return Terms.headerValue(text).filter(realm -> realm.indexOf('"') < 0 && realm.indexOf('\\') < 0);
     }
 
-    private static Optional<Credential> anonymous(Fields fields) {
+    private static Optional<Credential> anonymous(MappingReader fields) {
         Optional<String> consumer = fields.value("consumer", Terms::name, Terms.NAME);
         consumer.ifPresent(
                 name -> fields.reading().names().use(NameRegistry.Kind.CONSUMER, name, fields.place("consumer")));
@@ -97,7 +97,7 @@ final class CredentialReader {
     private static final class ApiKeyPlaceReader {
         private ApiKeyPlaceReader() {}
 
-        static Optional<Credential> read(Fields fields) {
+        static Optional<Credential> read(MappingReader fields) {
             List<Credential> places = new ArrayList<>();
             Optional<String> scheme =
                     fields.value("scheme", Terms::headerName, "a word that precedes the key, e.g. Token");
@@ -130,7 +130,7 @@ final class CredentialReader {
 
         private HmacReader() {}
 
-        static Optional<Credential> read(Fields fields) {
+        static Optional<Credential> read(MappingReader fields) {
             Hmac hmac = new Hmac(
                     SignatureReader.listed(fields, "headers", HEADER, SignatureReader::fieldName, Hmac.HEADERS),
                     SignatureReader.listed(fields, "algorithms", ALGORITHM, HmacReader::algorithm, Hmac.ALGORITHMS),
@@ -162,7 +162,7 @@ final class CredentialReader {
 
         private ForwardAuthReader() {}
 
-        static Optional<Credential> read(Fields fields) {
+        static Optional<Credential> read(MappingReader fields) {
             List<String> asked = fields.words("copy-request-headers", FIELDS, ForwardAuthReader::field);
             Credential read = new Credential.ForwardAuth(
                     fields.required("url", WebAddresses::any, WebAddresses.ANY, NOWHERE),
@@ -207,7 +207,7 @@ final class CredentialReader {
 
         private IntrospectionReader() {}
 
-        static Optional<Credential> read(Fields fields) {
+        static Optional<Credential> read(MappingReader fields) {
             Credential read = new Credential.Introspection(
                     fields.required("endpoint", WebAddresses::secure, WebAddresses.SECURE, NOWHERE),
                     fields.required(

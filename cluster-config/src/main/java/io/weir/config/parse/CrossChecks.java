@@ -129,7 +129,7 @@ final class CrossChecks {
         tcp.route(route, at);
     }
 
-    void api(Api api, Fields fields) {
+    void api(Api api, MappingReader fields) {
         for (Api.Version version : api.versions()) {
             Set<String> policies = new LinkedHashSet<>(api.policies());
             policies.addAll(version.policies());

@@ -7,7 +7,7 @@ import io.weir.config.parse.CorsReader.Origins;
 final class CsrfReader {
     private CsrfReader() {}
 
-    static Csrf read(String name, Fields fields) {
+    static Csrf read(String name, MappingReader fields) {
         Csrf csrf = new Csrf(
                 name,
                 fields.oneOrMore("origins", Origins.ORIGIN, Origins::pattern),

@@ -40,7 +40,7 @@ public final class ExampleFile {
             return;
         }
         Reading reading = Reading.of(mistakes, Reading.Observer.NONE);
-        List<Fields> places = new ArrayList<>();
+        List<MappingReader> places = new ArrayList<>();
         List<Adaptation.Example> examples = new ArrayList<>();
         for (Tree item : list.items()) {
             examples.add(AdaptationReader.example(reading, item, ConfigPath.ROOT.item(examples.size()), places));

@@ -83,7 +83,7 @@ public enum HeaderEditTarget {
     }
 
     /** The names under {@code remove}. */
-    List<String> removed(Fields fields) {
+    List<String> removed(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         List<String> names = new ArrayList<>();
         fields.items("remove", NAME, (item, at) -> {

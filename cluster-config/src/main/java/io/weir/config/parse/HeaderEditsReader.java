@@ -13,7 +13,7 @@ final class HeaderEditsReader {
     private HeaderEditsReader() {}
 
     /** The policy {@code headers}. */
-    static Policy.Headers policy(String name, Fields fields) {
+    static Policy.Headers policy(String name, MappingReader fields) {
         Policy.Headers headers = new Policy.Headers(
                 name,
                 read(fields, "request", HeaderEditTarget.REQUEST),
@@ -25,13 +25,13 @@ final class HeaderEditsReader {
         return headers;
     }
 
-    static FieldEdits read(Fields parent, String field, HeaderEditTarget head) {
+    static FieldEdits read(MappingReader parent, String field, HeaderEditTarget head) {
         return parent.child(field, "a mapping with set, add and remove")
                 .map(fields -> edits(fields, head))
                 .orElse(FieldEdits.NONE);
     }
 
-    private static FieldEdits edits(Fields fields, HeaderEditTarget head) {
+    private static FieldEdits edits(MappingReader fields, HeaderEditTarget head) {
         List<String> remove = head.removed(fields);
         FieldEdits edits = new FieldEdits(
                 values(fields, "set", head, EditKind.SET), values(fields, "add", head, EditKind.ADD), remove);
@@ -39,7 +39,7 @@ final class HeaderEditsReader {
         return edits;
     }
 
-    private static Map<String, String> values(Fields fields, String field, HeaderEditTarget head, EditKind how) {
+    private static Map<String, String> values(MappingReader fields, String field, HeaderEditTarget head, EditKind how) {
         Mistakes mistakes = fields.mistakes();
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> spelled = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Upstream.Health;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,13 +22,13 @@ final class HealthReader {
 
     private HealthReader() {}
 
-    static Health read(Fields upstream) {
+    static Health read(MappingReader upstream) {
         return upstream.child("health", "a mapping with active and passive")
                 .map(HealthReader::health)
                 .orElse(new Health(Optional.empty(), Health.Passive.DEFAULT, PANIC_PERCENT));
     }
 
-    private static Health health(Fields fields) {
+    private static Health health(MappingReader fields) {
         Health health = new Health(
                 fields.child("active", "a mapping such as { path: /healthz }").map(HealthReader::active),
                 fields.child("passive", "a mapping such as { consecutive-failures: 5 }")
@@ -39,7 +39,7 @@ final class HealthReader {
         return health;
     }
 
-    private static Health.Active active(Fields fields) {
+    private static Health.Active active(MappingReader fields) {
         boolean tcp = fields.value("tcp", Terms::bool, Terms.TRUTH).orElse(false);
         Optional<String> service = GrpcProbeReader.read(fields);
         if ((tcp ? 1 : 0) + (fields.has("path") ? 1 : 0) + (service.isPresent() ? 1 : 0) != 1) {
@@ -95,7 +95,7 @@ final class HealthReader {
                 : Optional.empty();
     }
 
-    private static Health.Passive passive(Fields fields) {
+    private static Health.Passive passive(MappingReader fields) {
         Health.Passive normal = Health.Passive.DEFAULT;
         Health.Passive passive = new Health.Passive(
                 NumberFields.integer(fields, "consecutive-failures", normal.consecutiveFailures(), 0, 10_000),
@@ -112,7 +112,7 @@ final class HealthReader {
         private GrpcProbeReader() {}
 
         /** The service to check; empty if there is no gRPC probe. */
-        static Optional<String> read(Fields active) {
+        static Optional<String> read(MappingReader active) {
             return active.child("grpc", "a mapping such as { service: demo.Greeter }, or {} for the whole server")
                     .map(fields -> {
                         String service = fields.value("service", GrpcProbeReader::service, SERVICE)

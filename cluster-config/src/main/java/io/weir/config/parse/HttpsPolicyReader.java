@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.HttpsPolicy;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import java.time.Duration;
 import java.util.Set;
 
@@ -14,7 +14,7 @@ final class HttpsPolicyReader {
 
     private HttpsPolicyReader() {}
 
-    static HttpsPolicy.Hsts hsts(String name, Fields fields) {
+    static HttpsPolicy.Hsts hsts(String name, MappingReader fields) {
         HttpsPolicy.Hsts hsts = new HttpsPolicy.Hsts(
                 name,
                 NumberFields.duration(fields, "max-age", YEAR, Duration.ZERO),
@@ -28,11 +28,11 @@ final class HttpsPolicyReader {
         return hsts;
     }
 
-    private static boolean truth(Fields fields, String field) {
+    private static boolean truth(MappingReader fields, String field) {
         return fields.value(field, Terms::bool, Terms.TRUTH).orElse(false);
     }
 
-    static HttpsPolicy.Redirect redirect(String name, Fields fields) {
+    static HttpsPolicy.Redirect redirect(String name, MappingReader fields) {
         int status = fields.value(
                         "status",
                         text -> Terms.integer(text, 300, 399).filter(STATUSES::contains),

@@ -29,7 +29,7 @@ final class JwtReader {
 
     private JwtReader() {}
 
-    static Optional<Credential> read(Fields fields) {
+    static Optional<Credential> read(MappingReader fields) {
         String issuer = fields.required("issuer", Terms::nonEmptyHeaderValue, ISSUER, "");
         TokenKeys keys = keys(fields, issuer);
         Credential.Jwt jwt = new Credential.Jwt(
@@ -48,7 +48,7 @@ final class JwtReader {
         return Optional.of(jwt);
     }
 
-    private static TokenKeys keys(Fields fields, String issuer) {
+    private static TokenKeys keys(MappingReader fields, String issuer) {
         Optional<URI> document = fields.value("discovery", WebAddresses::secure, WebAddresses.SECURE);
         Optional<SecretRef> trust = fields.value("trust", Terms::secretRef, Terms.SECRET);
         Optional<TokenKeys> listed = fields.value("jwks", text -> published(text, trust), KEYS);
@@ -75,7 +75,7 @@ final class JwtReader {
     }
 
     /** The algorithms must match the key type: public key or shared secret. */
-    private static List<String> algorithms(Fields fields, TokenKeys keys) {
+    private static List<String> algorithms(MappingReader fields, TokenKeys keys) {
         Set<String> suitable = keys instanceof TokenKeys.Shared ? SECRET : PUBLIC;
         String expected =
                 "one of " + String.join(", ", suitable.stream().sorted().toList());
@@ -95,7 +95,7 @@ final class JwtReader {
         return Units.duration(text).filter(age -> age.toSeconds() >= 1);
     }
 
-    static Map<String, String> requiredClaims(Fields fields) {
+    static Map<String, String> requiredClaims(MappingReader fields) {
         Map<String, String> claims = new LinkedHashMap<>();
         fields.pairs(
                 "required-claims",
@@ -104,7 +104,7 @@ final class JwtReader {
         return claims;
     }
 
-    static Optional<TokenPlace> place(Fields fields) {
+    static Optional<TokenPlace> place(MappingReader fields) {
         Optional<TokenPlace> header =
                 fields.value("header", Terms::headerName, Terms.FIELD).map(name -> new TokenPlace(Place.HEADER, name));
         Optional<TokenPlace> cookie = fields.value("cookie", Terms::headerName, "a cookie's name")
@@ -119,16 +119,16 @@ final class JwtReader {
     }
 
     /** Reads the fields shared with introspection and OIDC. */
-    static ClaimMapping mapping(Fields fields) {
+    static ClaimMapping mapping(MappingReader fields) {
         ClaimMapping usual = ClaimMapping.DEFAULT;
-        Optional<Fields> consumer = fields.child("consumer", "{ claim: NAME, required: true }");
+        Optional<MappingReader> consumer = fields.child("consumer", "{ claim: NAME, required: true }");
         String claim = consumer.flatMap(child -> child.value("claim", Terms::claim, CLAIM))
                 .orElse(usual.consumer());
         boolean required = consumer.flatMap(child -> child.value("required", Terms::bool, Terms.TRUTH))
                 .orElse(false);
         boolean byName = consumer.flatMap(child -> child.value("by-name", Terms::bool, Terms.TRUTH))
                 .orElse(true);
-        consumer.ifPresent(Fields::end);
+        consumer.ifPresent(MappingReader::end);
         return new ClaimMapping(
                 claim,
                 required,

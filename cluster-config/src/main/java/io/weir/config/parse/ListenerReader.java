@@ -11,7 +11,7 @@ import io.weir.config.model.Listener.ListenerTls.Client;
 import io.weir.config.model.Listener.ListenerTls.Mode;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.TlsProfile;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Reading.NameRegistry;
 import io.weir.config.parse.UpstreamReader.ProxyProtocolReader;
 import io.weir.config.parse.UpstreamReader.UpstreamTlsReader;
@@ -25,13 +25,13 @@ import java.util.Optional;
 final class ListenerReader {
     private ListenerReader() {}
 
-    static Listener read(Fields fields) {
+    static Listener read(MappingReader fields) {
         Reading reading = fields.reading();
         String name = reading.names().declare(NameRegistry.Kind.LISTENER, fields);
         HostPort address = fields.required(
                 "address", text -> Terms.hostPort(text, 0), "host:port, e.g. 0.0.0.0:8080", new HostPort("", 0));
-        Optional<Fields> limits = fields.child("limits", "a mapping such as { head: 32KiB }");
-        Optional<Fields> timeouts = fields.child("timeouts", "a mapping such as { idle: 75s }");
+        Optional<MappingReader> limits = fields.child("limits", "a mapping such as { head: 32KiB }");
+        Optional<MappingReader> timeouts = fields.child("timeouts", "a mapping such as { idle: 75s }");
         Optional<ListenerTcp> tcp = ListenerTcpReader.read(fields);
         if (tcp.isPresent()) {
             ListenerTcpReader.refuseHttp(fields, limits, timeouts);
@@ -53,7 +53,7 @@ final class ListenerReader {
         return listener;
     }
 
-    private static ListenerLimits limits(Fields fields) {
+    private static ListenerLimits limits(MappingReader fields) {
         ListenerLimits normal = ListenerLimits.DEFAULT;
         ListenerLimits limits = new ListenerLimits(
                 Math.toIntExact(NumberFields.size(fields, "head", normal.headBytes(), 1024, 1024 * 1024)),
@@ -66,7 +66,7 @@ final class ListenerReader {
         return limits;
     }
 
-    private static ListenerTimeouts timeouts(Fields fields) {
+    private static ListenerTimeouts timeouts(MappingReader fields) {
         ListenerTimeouts normal = ListenerTimeouts.DEFAULT;
         Duration least = Duration.ofMillis(1);
         ListenerTimeouts timeouts = new ListenerTimeouts(
@@ -86,7 +86,7 @@ final class ListenerReader {
         private AddressLimitsReader() {}
 
         /** @param fields of the listener's {@code limits} */
-        static PerAddress read(Fields fields) {
+        static PerAddress read(MappingReader fields) {
             int connections = NumberFields.integer(fields, "connections-per-address", 0, 0, 10_000_000);
             double rate = fields.value("new-connections-per-address", AddressLimitsReader::rate, RATE)
                     .orElse(0.0);
@@ -115,11 +115,11 @@ final class ListenerReader {
 
         private ListenerTcpReader() {}
 
-        static Optional<ListenerTcp> read(Fields listener) {
+        static Optional<ListenerTcp> read(MappingReader listener) {
             return listener.child("tcp", TCP).map(ListenerTcpReader::tcp);
         }
 
-        private static ListenerTcp tcp(Fields fields) {
+        private static ListenerTcp tcp(MappingReader fields) {
             ListenerTcp tcp =
                     new ListenerTcp(byName(fields), fields.value("to", Terms::name, "the name of an upstream"));
             tcp.to()
@@ -136,7 +136,7 @@ final class ListenerReader {
             return tcp;
         }
 
-        private static Map<String, String> byName(Fields fields) {
+        private static Map<String, String> byName(MappingReader fields) {
             Map<String, String> byName = new LinkedHashMap<>();
             fields.pairs("sni", SNI, (host, upstream, place) -> {
                 Optional<String> name = Terms.hostPattern(host).filter(pattern -> !pattern.startsWith("["));
@@ -155,7 +155,8 @@ final class ListenerReader {
         }
 
         /** Rejects HTTP-only settings. */
-        static void refuseHttp(Fields listener, Optional<Fields> limits, Optional<Fields> timeouts) {
+        static void refuseHttp(
+                MappingReader listener, Optional<MappingReader> limits, Optional<MappingReader> timeouts) {
             limits.ifPresent(fields -> noMeaning(fields, "head", "fields", "body", "streams"));
             timeouts.ifPresent(fields -> noMeaning(fields, "idle", "body"));
             noMeaning(listener, "protocols");
@@ -167,7 +168,7 @@ final class ListenerReader {
             }
         }
 
-        private static void noMeaning(Fields fields, String... names) {
+        private static void noMeaning(MappingReader fields, String... names) {
             for (String name : names) {
                 if (fields.has(name)) {
                     fields.mistake(name, "has no effect on a listener with tcp", "");
@@ -176,7 +177,7 @@ final class ListenerReader {
         }
 
         /** TLS is terminated, but the payload is opaque, so ALPN is disabled. */
-        static ListenerTls tls(Fields fields) {
+        static ListenerTls tls(MappingReader fields) {
             ListenerTls tls = ListenerTlsReader.read(fields);
             noMeaning(fields, "protocols");
             if (tls.client().filter(ListenerTls.Client::forward).isPresent()) {
@@ -193,7 +194,7 @@ final class ListenerReader {
 
         private ListenerTlsReader() {}
 
-        static ListenerTls read(Fields fields) {
+        static ListenerTls read(MappingReader fields) {
             List<String> certificates = certificates(fields);
             ListenerTls tls = new ListenerTls(
                     certificates,
@@ -208,7 +209,7 @@ final class ListenerReader {
             return tls;
         }
 
-        private static List<String> certificates(Fields fields) {
+        private static List<String> certificates(MappingReader fields) {
             List<String> names =
                     RouteReader.distinct(fields, "certificates", "the name of one of certificates", Terms::name);
             names.forEach(name ->
@@ -221,7 +222,7 @@ final class ListenerReader {
             return names;
         }
 
-        private static Optional<String> standard(Fields fields, List<String> certificates) {
+        private static Optional<String> standard(MappingReader fields, List<String> certificates) {
             Optional<String> name = fields.value("default", Terms::name, Terms.NAME);
             if (name.isPresent() && !certificates.contains(name.get())) {
                 String message = "is \"" + name.get() + "\", which is not among the listener's certificates";
@@ -230,7 +231,7 @@ final class ListenerReader {
             return name;
         }
 
-        private static Client client(Fields fields) {
+        private static Client client(MappingReader fields) {
             Client client = new Client(
                     fields.required("trust", Terms::secretRef, Terms.SECRET, NOWHERE),
                     fields.required("mode", ListenerTlsReader::mode, "optional or required", Mode.REQUIRED),
@@ -254,7 +255,7 @@ final class ListenerReader {
         private ProtocolsReader() {}
 
         /** The protocols of a plaintext listener. */
-        static List<String> plain(Fields listener) {
+        static List<String> plain(MappingReader listener) {
             if (listener.has("tls") && listener.has("protocols")) {
                 listener.mistake("protocols", "applies only to listeners without TLS", "the protocols within tls");
             }
@@ -262,11 +263,11 @@ final class ListenerReader {
         }
 
         /** The protocols offered by ALPN. */
-        static List<String> tls(Fields tls) {
+        static List<String> tls(MappingReader tls) {
             return read(tls, ListenerTls.PROTOCOLS, ListenerTls.PROTOCOLS);
         }
 
-        private static List<String> read(Fields fields, List<String> known, List<String> usual) {
+        private static List<String> read(MappingReader fields, List<String> known, List<String> usual) {
             List<String> protocols =
                     RouteReader.distinct(fields, "protocols", String.join(" or ", known), text -> Optional.of(text)
                             .filter(known::contains));

@@ -43,7 +43,7 @@ final class OidcReader {
 
     private OidcReader() {}
 
-    static Optional<Credential> read(Fields fields) {
+    static Optional<Credential> read(MappingReader fields) {
         String issuer = fields.required(
                 "issuer", text -> WebAddresses.secure(text).map(URI::toString), WebAddresses.SECURE, "");
         TokenKeys.Discovered keys = new TokenKeys.Discovered(
@@ -73,7 +73,7 @@ final class OidcReader {
         return Optional.of(oidc);
     }
 
-    private static void differ(Fields fields, Credential.Oidc oidc) {
+    private static void differ(MappingReader fields, Credential.Oidc oidc) {
         Map<String, String> paths = new LinkedHashMap<>();
         paths.put("callback", oidc.callback());
         paths.put("logout", oidc.logout());
@@ -88,7 +88,7 @@ final class OidcReader {
         });
     }
 
-    private static Map<String, String> parameters(Fields fields) {
+    private static Map<String, String> parameters(MappingReader fields) {
         Map<String, String> parameters = new LinkedHashMap<>();
         fields.pairs("parameters", "parameters of the login, e.g. { prompt: consent }", (name, value, place) -> {
             if (OWN_PARAMETERS.contains(name)) {
@@ -99,7 +99,7 @@ final class OidcReader {
         return parameters;
     }
 
-    private static List<String> scopes(Fields fields) {
+    private static List<String> scopes(MappingReader fields) {
         List<String> scopes = new ArrayList<>(fields.words(
                 "scopes",
                 "a scope, e.g. email",
@@ -111,7 +111,7 @@ final class OidcReader {
         return scopes;
     }
 
-    private static Credential.Session session(Fields fields) {
+    private static Credential.Session session(MappingReader fields) {
         Credential.Session usual = Credential.Session.DEFAULT;
         return fields.child("session", "{ cookie: NAME, lifetime: 8h, idle: 30m, refresh: 10m }")
                 .map(child -> {

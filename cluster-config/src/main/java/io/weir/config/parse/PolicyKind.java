@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record PolicyKind<P extends Policy>(
         String word,
         Class<P> type,
-        BiFunction<String, Fields, Optional<P>> reader,
+        BiFunction<String, MappingReader, Optional<P>> reader,
         Predicate<P> needsConsumer,
         BiConsumer<P, RouteCheck> routeCheck,
         Set<Rule> rules) {
@@ -192,7 +192,7 @@ public record PolicyKind<P extends Policy>(
 
     /** @param example shown in the error if the value is not a mapping */
     public static <P extends Policy> PolicyKind<P> of(
-            String word, Class<P> type, String example, BiFunction<String, Fields, P> reader, Rule... rules) {
+            String word, Class<P> type, String example, BiFunction<String, MappingReader, P> reader, Rule... rules) {
         return new PolicyKind<>(
                 word,
                 type,

@@ -16,7 +16,7 @@ final class RateLimitReader {
 
     private RateLimitReader() {}
 
-    static Policy.RateLimit read(String name, Fields fields) {
+    static Policy.RateLimit read(String name, MappingReader fields) {
         RequestKey key =
                 fields.required("key", Terms::requestKey, Terms.KEY, new RequestKey(RequestKey.Kind.ROUTE, ""));
         Policy.Quota quota = quota(fields);
@@ -28,17 +28,17 @@ final class RateLimitReader {
         return new Policy.RateLimit(name, key, quota.ratePerSecond(), quota.burst(), lost, plans);
     }
 
-    private static Policy.Quota quota(Fields fields) {
+    private static Policy.Quota quota(MappingReader fields) {
         double rate = fields.required("rate", RateLimitReader::rate, RATE, 1.0);
         long burst = fields.value("burst", RateLimitReader::burst, "a whole number from 1 to " + MAX_BURST)
                 .orElse(defaultBurst(rate));
         return new Policy.Quota(rate, burst);
     }
 
-    private static Map<String, Policy.Quota> plans(Fields fields) {
+    private static Map<String, Policy.Quota> plans(MappingReader fields) {
         Map<String, Policy.Quota> plans = new LinkedHashMap<>();
         fields.items("plans", PLAN, (item, at) -> {
-            Fields plan = Fields.of(fields.reading(), item, at, PLAN);
+            MappingReader plan = MappingReader.of(fields.reading(), item, at, PLAN);
             String name = plan.required("name", Terms::name, "a plan of consumers", "");
             if (plans.put(name, quota(plan)) != null) {
                 plan.mistake("name", "appears twice", "each plan once");

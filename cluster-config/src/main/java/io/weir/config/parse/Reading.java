@@ -73,7 +73,7 @@ record Reading(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observ
         }
 
         /** Reads and declares the {@code name} field; returns an empty string if it is missing. */
-        String declare(Kind kind, Fields fields) {
+        String declare(Kind kind, MappingReader fields) {
             String name = fields.required("name", Terms::name, Terms.NAME, "");
             if (name.isEmpty()) {
                 return name;

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.ProtectionPolicy.RequestLimits;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,7 +19,7 @@ final class RequestLimitsReader {
 
     private RequestLimitsReader() {}
 
-    static RequestLimits read(String name, Fields fields) {
+    static RequestLimits read(String name, MappingReader fields) {
         List<String> types = fields.oneOrMore("content-types", TYPE, RequestLimitsReader::type);
         RequestLimits limits = new RequestLimits(
                 name,

@@ -32,7 +32,7 @@ public final class RewriteReader {
 
     private RewriteReader() {}
 
-    static RewritePolicy read(String name, Fields fields) {
+    static RewritePolicy read(String name, MappingReader fields) {
         RequestEdits request = fields.child("request", "a mapping with method, path, query and headers")
                 .map(RewriteReader::request)
                 .orElse(RequestEdits.NONE);
@@ -44,7 +44,7 @@ public final class RewriteReader {
         return policy;
     }
 
-    private static RequestEdits request(Fields fields) {
+    private static RequestEdits request(MappingReader fields) {
         Optional<String> method = fields.value("method", RewriteReader::method, METHOD);
         RequestEdits edits = new RequestEdits(
                 method, path(fields), TemplateEditsReader.query(fields), TemplateEditsReader.requestFields(fields));
@@ -59,7 +59,7 @@ public final class RewriteReader {
         return Terms.method(text).filter(method -> !NO_METHODS.contains(method));
     }
 
-    private static Optional<Template> path(Fields fields) {
+    private static Optional<Template> path(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         return fields.value("path", Terms::any, PATH)
                 .flatMap(text -> TemplateReader.read(mistakes, fields.place("path"), text, false))
@@ -92,13 +92,13 @@ public final class RewriteReader {
     }
 
     /** One mapping, or a list of them. */
-    private static List<AnswerEdits> answers(Fields fields) {
+    private static List<AnswerEdits> answers(MappingReader fields) {
         if (fields.tree("response") instanceof Tree.Sequence) {
             if (fields.isEmptyList("response")) {
                 fields.mistake("response", "is empty", "at least one rule");
             }
             return fields.items("response", "mappings with when, status and headers", (item, at) -> {
-                return answer(Fields.of(fields.reading(), item, at, "a mapping with when, status and headers"));
+                return answer(MappingReader.of(fields.reading(), item, at, "a mapping with when, status and headers"));
             });
         }
         return fields.child("response", "a mapping, or a list of them, with when, status and headers")
@@ -106,7 +106,7 @@ public final class RewriteReader {
                 .orElse(List.of());
     }
 
-    private static AnswerEdits answer(Fields fields) {
+    private static AnswerEdits answer(MappingReader fields) {
         List<Statuses> when =
                 fields.child("when", WHEN).map(RewriteReader::when).orElse(List.of());
         Optional<Integer> status = fields.value("status", RewriteReader::status, STATUS);
@@ -118,7 +118,7 @@ public final class RewriteReader {
         return new AnswerEdits(when, status, headers);
     }
 
-    public static List<Statuses> when(Fields fields) {
+    public static List<Statuses> when(MappingReader fields) {
         List<Statuses> statuses = fields.oneOrMore("status", STATUSES, RewriteReader::statuses);
         if (!fields.has("status") || fields.isEmptyList("status")) {
             fields.mistakes().add(fields.place(), "is not a condition", WHEN);
@@ -145,29 +145,29 @@ public final class RewriteReader {
         private static final String EDITS = "a mapping with remove, rename, set and add";
         private static final String PARAMETER = "a query parameter's name";
 
-        private final Fields fields;
+        private final MappingReader fields;
 
         /** Null when editing a query. */
         private final @Nullable HeaderEditTarget head;
 
-        private TemplateEditsReader(Fields fields, @Nullable HeaderEditTarget head) {
+        private TemplateEditsReader(MappingReader fields, @Nullable HeaderEditTarget head) {
             this.fields = fields;
             this.head = head;
         }
 
-        static TemplateEdits requestFields(Fields parent) {
+        static TemplateEdits requestFields(MappingReader parent) {
             return read(parent, "headers", HeaderEditTarget.REQUEST);
         }
 
-        static TemplateEdits answerFields(Fields parent) {
+        static TemplateEdits answerFields(MappingReader parent) {
             return read(parent, "headers", HeaderEditTarget.BACKENDS_ANSWER);
         }
 
-        static TemplateEdits query(Fields parent) {
+        static TemplateEdits query(MappingReader parent) {
             return read(parent, "query", null);
         }
 
-        private static TemplateEdits read(Fields parent, String field, @Nullable HeaderEditTarget head) {
+        private static TemplateEdits read(MappingReader parent, String field, @Nullable HeaderEditTarget head) {
             return parent.child(field, EDITS)
                     .map(child -> new TemplateEditsReader(child, head).edits())
                     .orElse(TemplateEdits.NONE);

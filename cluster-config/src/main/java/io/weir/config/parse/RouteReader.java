@@ -4,7 +4,7 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Reading.NameRegistry;
 import java.util.ArrayList;
@@ -23,9 +23,9 @@ final class RouteReader {
 
     private RouteReader() {}
 
-    static Route read(Fields fields) {
+    static Route read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.ROUTE, fields);
-        Optional<Fields> matching = fields.child("match", "a mapping such as { path: /search }");
+        Optional<MappingReader> matching = fields.child("match", "a mapping such as { path: /search }");
         if (!fields.has("match")) {
             fields.missing("match", "a mapping such as { path: /search }");
         }
@@ -66,7 +66,7 @@ final class RouteReader {
         reading.checks().registerReused(route);
     }
 
-    private static Match match(Fields fields) {
+    private static Match match(MappingReader fields) {
         Match match = new Match(
                 hosts(fields),
                 path(fields, "path", EVERYTHING),
@@ -79,12 +79,12 @@ final class RouteReader {
         return match;
     }
 
-    static List<String> hosts(Fields fields) {
+    static List<String> hosts(MappingReader fields) {
         return distinct(fields, "hosts", Terms.HOST, Terms::hostPattern);
     }
 
     /** Reads a path pattern, with a specific error message. */
-    static String path(Fields fields, String field, String normal) {
+    static String path(MappingReader fields, String field, String normal) {
         Tree tree = fields.tree(field);
         if (!(tree instanceof Tree.Scalar scalar)) {
             if (tree != null) {
@@ -100,7 +100,7 @@ final class RouteReader {
         return scalar.text();
     }
 
-    private static List<String> listeners(Fields fields) {
+    private static List<String> listeners(MappingReader fields) {
         List<String> names = distinct(fields, "listeners", "a listener's name", Terms::name);
         names.forEach(
                 name -> fields.reading().names().use(NameRegistry.Kind.LISTENER, name, fields.place("listeners")));
@@ -108,14 +108,14 @@ final class RouteReader {
     }
 
     /** The names of policies, each once. */
-    static List<String> policies(Fields fields) {
+    static List<String> policies(MappingReader fields) {
         List<String> names = distinct(fields, "policies", "a policy's name", Terms::name);
         names.forEach(name -> fields.reading().names().use(NameRegistry.Kind.POLICY, name, fields.place("policies")));
         return names;
     }
 
     static List<String> distinct(
-            Fields fields, String field, String expected, Function<String, Optional<String>> parse) {
+            MappingReader fields, String field, String expected, Function<String, Optional<String>> parse) {
         List<String> words = fields.words(field, expected, parse);
         Set<String> once = new LinkedHashSet<>(words);
         if (once.size() < words.size()) {
@@ -129,7 +129,7 @@ final class RouteReader {
     }
 
     private static List<Match.FieldMatch> fieldMatches(
-            Fields fields, String field, String expected, Function<String, Optional<String>> name) {
+            MappingReader fields, String field, String expected, Function<String, Optional<String>> name) {
         List<Match.FieldMatch> matches = new ArrayList<>();
         if (fields.tree(field) instanceof Tree.Mapping) {
             fields.pairs(field, FIELD_MATCH, (key, value, place) -> {
@@ -146,7 +146,7 @@ final class RouteReader {
                     }
                     return new Match.FieldMatch(scalar.text(), Optional.empty());
                 }
-                Fields pair = Fields.of(fields.reading(), item, path, FIELD_MATCH);
+                MappingReader pair = MappingReader.of(fields.reading(), item, path, FIELD_MATCH);
                 String of = pair.required("name", name, expected, "");
                 Optional<String> value = pair.value("value", Terms::any, "text");
                 pair.reserved("pattern", "regex", "prefix", "not").end();
@@ -174,7 +174,7 @@ final class RouteReader {
         private ActionReader() {}
 
         /** Exactly one of the three. */
-        static Action read(Fields fields) {
+        static Action read(MappingReader fields) {
             Optional<Action> forward = fields.has("to") ? Optional.of(forward(fields)) : Optional.empty();
             Optional<Action> redirect = fields.child("redirect", "a mapping such as { location: /new }")
                     .map(ActionReader::redirect);
@@ -191,7 +191,7 @@ final class RouteReader {
         }
 
         /** {@code to}: one upstream, or several by weight. */
-        static Action.Forward forward(Fields fields) {
+        static Action.Forward forward(MappingReader fields) {
             Reading reading = fields.reading();
             Tree tree = fields.tree("to");
             if (tree instanceof Tree.Scalar scalar) {
@@ -215,7 +215,8 @@ final class RouteReader {
         }
 
         private static Action.Target target(Reading reading, Tree item, ConfigPath path, Set<String> seen) {
-            Fields fields = Fields.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
+            MappingReader fields =
+                    MappingReader.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
             String upstream = fields.required("upstream", Terms::name, "an upstream's name", "");
             int weight = NumberFields.integer(fields, "weight", 1, 0, MAX_WEIGHT);
             fields.end();
@@ -228,7 +229,7 @@ final class RouteReader {
             return new Action.Target(upstream, weight);
         }
 
-        private static Action redirect(Fields fields) {
+        private static Action redirect(MappingReader fields) {
             int status = fields.value("status", ActionReader::redirectStatus, "301, 302, 303, 307 or 308")
                     .orElse(302);
             String location = fields.required(
@@ -254,7 +255,7 @@ final class RouteReader {
             return starts && visible ? Optional.of(text) : Optional.empty();
         }
 
-        private static Action respond(Fields fields) {
+        private static Action respond(MappingReader fields) {
             int status = NumberFields.integer(fields, "status", 200, 200, 599);
             String body = fields.value("body", Terms::any, "text").orElse("");
             String type = fields.value("content-type", Terms::headerValue, "a media type, e.g. text/plain")
@@ -270,13 +271,13 @@ final class RouteReader {
         }
 
         /** {@code { strip-prefix: /x }} or {@code { prefix: /x, replacement: /y }}; {@code path} is what the route matches. */
-        static Optional<Rewrite> rewrite(Fields parent, Optional<PathPattern> path) {
+        static Optional<Rewrite> rewrite(MappingReader parent, Optional<PathPattern> path) {
             return parent.renamed("rewrite", "path-rewrite")
                     .child("path-rewrite", "{ strip-prefix: /x } or { prefix: /x, replacement: /y }")
                     .map(fields -> rewriteOf(fields, path));
         }
 
-        private static Rewrite rewriteOf(Fields fields, Optional<PathPattern> path) {
+        private static Rewrite rewriteOf(MappingReader fields, Optional<PathPattern> path) {
             Optional<String> strip = prefix(fields, "strip-prefix", path);
             Optional<String> prefix = prefix(fields, "prefix", path);
             Optional<String> replacement = fields.value("replacement", PathPattern::literal, PathPattern.LITERAL);
@@ -292,7 +293,7 @@ final class RouteReader {
             return new Rewrite(strip.or(() -> prefix).orElse("/"), replacement.orElse(""), maps);
         }
 
-        private static Optional<String> prefix(Fields fields, String field, Optional<PathPattern> path) {
+        private static Optional<String> prefix(MappingReader fields, String field, Optional<PathPattern> path) {
             Optional<String> prefix = fields.value(field, PathPattern::literal, PathPattern.LITERAL);
             if (prefix.isPresent() && path.isPresent() && !path.get().beginsWith(prefix.get())) {
                 String message = "is not a prefix of the path " + path.get().text();

@@ -39,7 +39,7 @@ final class SecurityHeadersReader {
 
     private SecurityHeadersReader() {}
 
-    static SecurityHeaders read(String name, Fields fields) {
+    static SecurityHeaders read(String name, MappingReader fields) {
         Map<SecurityHeader, String> values = new EnumMap<>(SecurityHeader.class);
         for (SecurityHeader field : SecurityHeader.values()) {
             String value = fields.value(field.word(), text -> value(field, text), expected(field))
@@ -82,7 +82,7 @@ final class SecurityHeadersReader {
     }
 
     /** An explicit {@code frame-ancestors} in the content security policy takes precedence. */
-    private static List<String> frames(Fields fields, Map<SecurityHeader, String> values) {
+    private static List<String> frames(MappingReader fields, Map<SecurityHeader, String> values) {
         boolean said = hasFrameAncestors(values.getOrDefault(SecurityHeader.CONTENT_SECURITY_POLICY, ""));
         if (fields.tree("frames") == null) {
             return said ? List.of(OFF) : List.of("deny");

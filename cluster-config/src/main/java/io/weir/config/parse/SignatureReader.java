@@ -32,7 +32,7 @@ final class SignatureReader {
 
     private SignatureReader() {}
 
-    static Optional<Credential> read(Fields fields) {
+    static Optional<Credential> read(MappingReader fields) {
         boolean needsNonce = fields.value("nonce", SignatureReader::nonce, "required or optional")
                 .orElse(false);
         Signature signature = new Signature(
@@ -54,7 +54,7 @@ final class SignatureReader {
 
     /** The field's values, or the default if it is absent. */
     static <T> List<T> listed(
-            Fields fields, String field, String expected, Function<String, Optional<T>> parse, List<T> usual) {
+            MappingReader fields, String field, String expected, Function<String, Optional<T>> parse, List<T> usual) {
         List<T> words = fields.words(field, expected, parse);
         if (fields.has(field) && words.isEmpty()) {
             fields.mistake(field, "is empty", expected);

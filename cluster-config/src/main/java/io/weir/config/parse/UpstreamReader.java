@@ -17,7 +17,7 @@ import io.weir.config.model.Upstream.UpstreamLimits;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.config.model.Upstream.UpstreamTls;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Reading.NameRegistry;
 import io.weir.protocol.grpc.GrpcCode;
@@ -52,7 +52,7 @@ final class UpstreamReader {
 
     private UpstreamReader() {}
 
-    static Upstream read(Fields fields) {
+    static Upstream read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.UPSTREAM, fields);
         List<Endpoint> endpoints = endpoints(fields);
         Health health = HealthReader.read(fields);
@@ -82,7 +82,7 @@ final class UpstreamReader {
         return upstream;
     }
 
-    private static List<Endpoint> endpoints(Fields fields) {
+    private static List<Endpoint> endpoints(MappingReader fields) {
         Reading reading = fields.reading();
         Set<String> seen = new HashSet<>();
         List<Endpoint> endpoints = fields.items("endpoints", Terms.ADDRESS, (item, path) -> {
@@ -109,7 +109,7 @@ final class UpstreamReader {
             }
             return new Endpoint(address.orElse(none), 1);
         }
-        Fields fields = Fields.of(reading, item, path, Terms.ADDRESS);
+        MappingReader fields = MappingReader.of(reading, item, path, Terms.ADDRESS);
         Endpoint endpoint = new Endpoint(
                 fields.required("address", text -> Terms.hostPort(text, 1), Terms.ADDRESS, none),
                 NumberFields.integer(fields, "weight", 1, 0, 1000));
@@ -117,13 +117,13 @@ final class UpstreamReader {
         return endpoint;
     }
 
-    private static Balance balance(Fields fields) {
+    private static Balance balance(MappingReader fields) {
         Tree tree = fields.tree("balance");
         if (tree == null) {
             return Balance.ROUND_ROBIN;
         }
         if (tree instanceof Tree.Mapping) {
-            Fields hash = fields.child("balance", BALANCE).orElseThrow();
+            MappingReader hash = fields.child("balance", BALANCE).orElseThrow();
             Optional<RequestKey> key = upstreamKey(hash, "hash");
             if (!hash.has("hash")) {
                 hash.missing("hash", Terms.KEY);
@@ -137,14 +137,14 @@ final class UpstreamReader {
     }
 
     /** Excludes {@code route}, which would send all requests of a route to one endpoint. */
-    private static Optional<RequestKey> upstreamKey(Fields fields, String field) {
+    private static Optional<RequestKey> upstreamKey(MappingReader fields, String field) {
         return fields.value(
                 field,
                 text -> Terms.requestKey(text).filter(key -> key.kind() != RequestKey.Kind.ROUTE),
                 "consumer, address, header:NAME, query:NAME or path:PARAMETER");
     }
 
-    private static Optional<Sticky> sticky(Fields fields) {
+    private static Optional<Sticky> sticky(MappingReader fields) {
         Optional<String> cookie = fields.value("cookie", Terms::headerName, "a cookie name, e.g. weir-orders");
         Optional<RequestKey> learned = upstreamKey(fields.renamed("learned", "key"), "key");
         Duration idle = NumberFields.duration(fields, "idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
@@ -158,7 +158,7 @@ final class UpstreamReader {
         return cookie.<Sticky>map(Sticky.Cookie::new).or(() -> learned.map(key -> new Sticky.Learned(key, idle)));
     }
 
-    private static UpstreamTimeouts timeouts(Fields fields) {
+    private static UpstreamTimeouts timeouts(MappingReader fields) {
         UpstreamTimeouts normal = UpstreamTimeouts.DEFAULT;
         UpstreamTimeouts timeouts = new UpstreamTimeouts(
                 NumberFields.duration(fields, "connect", normal.connect(), MIN),
@@ -169,7 +169,7 @@ final class UpstreamReader {
         return timeouts;
     }
 
-    private static UpstreamLimits limits(Fields fields) {
+    private static UpstreamLimits limits(MappingReader fields) {
         UpstreamLimits normal = UpstreamLimits.DEFAULT;
         UpstreamLimits limits = new UpstreamLimits(
                 NumberFields.integer(fields, "connections", normal.connections(), 0, 1_000_000),
@@ -178,7 +178,7 @@ final class UpstreamReader {
         return limits;
     }
 
-    private static Retry retry(Fields fields) {
+    private static Retry retry(MappingReader fields) {
         Retry normal = Retry.DEFAULT;
         Set<Retry.Condition> conditions = new LinkedHashSet<>();
         Set<Integer> statuses = new LinkedHashSet<>();
@@ -219,7 +219,7 @@ final class UpstreamReader {
     private static final class UpstreamProtocolReader {
         private UpstreamProtocolReader() {}
 
-        static UpstreamProtocol read(Fields fields) {
+        static UpstreamProtocol read(MappingReader fields) {
             return fields.value(
                             "protocol",
                             text -> Terms.oneOf(UpstreamProtocol.values(), UpstreamProtocol::word, text),
@@ -228,7 +228,7 @@ final class UpstreamReader {
         }
 
         /** Checks that need the whole upstream. */
-        static void check(Fields fields, Upstream upstream) {
+        static void check(MappingReader fields, Upstream upstream) {
             if (upstream.protocol() == UpstreamProtocol.AUTO && upstream.tls().isEmpty()) {
                 fields.mistake(
                         "protocol", "is auto, which is negotiated with TLS, but tls is not set", "h2 or http/1.1");
@@ -251,11 +251,11 @@ final class UpstreamReader {
 
         private UpstreamTlsReader() {}
 
-        static Optional<UpstreamTls> read(Fields fields) {
+        static Optional<UpstreamTls> read(MappingReader fields) {
             return fields.child("tls", TLS).map(UpstreamTlsReader::tls);
         }
 
-        private static UpstreamTls tls(Fields fields) {
+        private static UpstreamTls tls(MappingReader fields) {
             UpstreamTls normal = UpstreamTls.DEFAULT;
             UpstreamTls tls = new UpstreamTls(
                     fields.value("trust", Terms::secretRef, Terms.SECRET),
@@ -278,7 +278,7 @@ final class UpstreamReader {
                     : Terms.hostPattern(text).filter(host -> !host.startsWith("*") && !host.startsWith("["));
         }
 
-        private static Optional<String> certificate(Fields fields) {
+        private static Optional<String> certificate(MappingReader fields) {
             Optional<String> name = fields.value("certificate", Terms::name, "the name of a certificate");
             name.ifPresent(used ->
                     fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, used, fields.place("certificate")));
@@ -315,7 +315,7 @@ final class UpstreamReader {
             }
         }
 
-        static PathHandling read(Fields owner) {
+        static PathHandling read(MappingReader owner) {
             return owner.child("paths", "a mapping such as { case: sensitive }")
                     .map(fields -> {
                         Map<Aspect, Boolean> distinct = new EnumMap<>(Aspect.class);
@@ -340,7 +340,7 @@ final class UpstreamReader {
         private ProxyProtocolReader() {}
 
         /** Requires trusted peers, since anyone else could spoof client addresses. */
-        static boolean accepts(Fields listener) {
+        static boolean accepts(MappingReader listener) {
             boolean accepts = listener.value(FIELD, text -> Optional.of(text).filter(ACCEPT::equals), ACCEPT)
                     .isPresent();
             if (accepts && (!listener.has("trusted") || listener.isEmptyList("trusted"))) {
@@ -352,7 +352,7 @@ final class UpstreamReader {
             return accepts;
         }
 
-        static Optional<ProxyProtocol> sends(Fields upstream, Health health) {
+        static Optional<ProxyProtocol> sends(MappingReader upstream, Health health) {
             Optional<ProxyProtocol> version =
                     upstream.value(FIELD, text -> Terms.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1 or v2");
             boolean asks = health.active()

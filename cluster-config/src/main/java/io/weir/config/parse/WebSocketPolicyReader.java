@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.WebSocketPolicy;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader.NumberFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,7 +13,7 @@ final class WebSocketPolicyReader {
     private WebSocketPolicyReader() {}
 
     /** Empty if the policy is of another kind. */
-    static Optional<WebSocketPolicy> read(String name, Fields fields) {
+    static Optional<WebSocketPolicy> read(String name, MappingReader fields) {
         if (!(fields.tree("websocket") instanceof Tree.Scalar word)) {
             return fields.child("websocket", EXPECTED).map(policy -> bounds(name, policy));
         }
@@ -23,7 +23,7 @@ final class WebSocketPolicyReader {
         return Optional.of(WebSocketPolicy.none(name));
     }
 
-    private static WebSocketPolicy bounds(String name, Fields fields) {
+    private static WebSocketPolicy bounds(String name, MappingReader fields) {
         WebSocketPolicy policy = new WebSocketPolicy(
                 name,
                 true,

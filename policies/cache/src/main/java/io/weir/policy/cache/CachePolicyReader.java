@@ -1,8 +1,8 @@
 package io.weir.policy.cache;
 
 import io.weir.config.model.Template.Variable;
-import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Units;
@@ -30,11 +30,11 @@ final class CachePolicyReader {
 
     private CachePolicyReader() {}
 
-    static CachePolicy read(String name, Fields fields) {
+    static CachePolicy read(String name, MappingReader fields) {
         long memory = NumberFields.size(fields, "memory", CachePolicy.MEMORY, MIN_MEMORY, MAX_MEMORY);
         long normal = Math.min(CachePolicy.MAX_ENTRY, memory);
         long entry = NumberFields.size(fields, "max-entry", normal, MIN_ENTRY, MAX_ENTRY);
-        Optional<Fields> key = fields.child("key", KEY);
+        Optional<MappingReader> key = fields.child("key", KEY);
         CachePolicy policy = new CachePolicy(
                 name,
                 memory,
@@ -53,7 +53,7 @@ final class CachePolicyReader {
                 fields.value("strip-tags", Terms::bool, Terms.TRUTH).orElse(false),
                 fields.value("cluster", Terms::bool, Terms.TRUTH).orElse(true),
                 fields.child("disk", DISK).map(disk -> disk(disk, entry)));
-        key.ifPresent(Fields::end);
+        key.ifPresent(MappingReader::end);
         fields.end();
         if (entry > memory) {
             fields.mistake("max-entry", "is larger than memory", "at most " + Units.size(memory));
@@ -61,7 +61,7 @@ final class CachePolicyReader {
         return policy;
     }
 
-    private static CachePolicy.Disk disk(Fields fields, long entry) {
+    private static CachePolicy.Disk disk(MappingReader fields, long entry) {
         String path = fields.required("path", CachePolicyReader::path, PATH, "cache");
         long size = NumberFields.size(fields, "size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
         fields.end();

@@ -1,8 +1,8 @@
 package io.weir.policy.graphql;
 
 import io.weir.config.model.JsonSource;
-import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
@@ -22,7 +22,7 @@ final class GraphqlPolicyReader {
 
     private GraphqlPolicyReader() {}
 
-    static GraphqlPolicy read(String name, Fields fields) {
+    static GraphqlPolicy read(String name, MappingReader fields) {
         GraphqlPolicy policy = new GraphqlPolicy(
                 name,
                 (int) NumberFields.size(fields, "max-body", GraphqlPolicy.BODY_BYTES, 1024, 16 << 20),
@@ -39,7 +39,7 @@ final class GraphqlPolicyReader {
         return policy;
     }
 
-    private static Map<String, Integer> costs(Fields fields) {
+    private static Map<String, Integer> costs(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         Map<String, Integer> costs = new LinkedHashMap<>();
         fields.pairs("field-costs", "a mapping such as { search: 50 }", (name, value, place) -> {
@@ -55,7 +55,7 @@ final class GraphqlPolicyReader {
         return costs;
     }
 
-    private static GraphqlPolicy.Persisted persisted(Fields fields) {
+    private static GraphqlPolicy.Persisted persisted(MappingReader fields) {
         Tree queries = fields.tree("queries");
         if (queries == null) {
             fields.missing("queries", SOURCE);

@@ -1,7 +1,7 @@
 package io.weir.policy.grpc;
 
-import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Terms;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -16,7 +16,7 @@ final class GrpcPolicyReader {
 
     private GrpcPolicyReader() {}
 
-    static GrpcPolicy.Transcode transcode(String name, Fields fields) {
+    static GrpcPolicy.Transcode transcode(String name, MappingReader fields) {
         String descriptors = fields.required("descriptors", Terms::fileReference, FILE, "file:");
         if (!fields.has("services") || fields.isEmptyList("services")) {
             fields.missing("services", "at least one service");
@@ -37,13 +37,13 @@ final class GrpcPolicyReader {
         return transcode;
     }
 
-    static GrpcPolicy.Web web(String name, Fields fields) {
+    static GrpcPolicy.Web web(String name, MappingReader fields) {
         GrpcPolicy.Web web = new GrpcPolicy.Web(name, messageBytes(fields));
         fields.end();
         return web;
     }
 
-    private static int messageBytes(Fields fields) {
+    private static int messageBytes(MappingReader fields) {
         return (int) NumberFields.size(fields, "max-message", GrpcPolicy.MESSAGE_BYTES, MIN, MAX);
     }
 

@@ -4,8 +4,8 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RewritePolicy;
-import io.weir.config.parse.Fields;
 import io.weir.config.parse.HeaderEditTarget;
+import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.Terms;
 import java.util.Collection;
@@ -21,7 +21,7 @@ final class RequestIdReader {
 
     private RequestIdReader() {}
 
-    static RequestIdPolicy read(String name, Fields fields) {
+    static RequestIdPolicy read(String name, MappingReader fields) {
         RequestIdPolicy policy = new RequestIdPolicy(
                 name,
                 fields.value("header", RequestIdReader::header, EXPECTED).orElse(RequestIdPolicy.HEADER),

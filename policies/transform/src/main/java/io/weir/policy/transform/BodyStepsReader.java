@@ -4,8 +4,8 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
-import io.weir.config.parse.Fields;
 import io.weir.config.parse.JsonValues;
+import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.Place;
 import io.weir.config.parse.Place.ConfigPath;
@@ -38,7 +38,7 @@ final class BodyStepsReader {
     private BodyStepsReader() {}
 
     /** Empty when there are none. */
-    static Optional<BodySteps> read(Fields fields, boolean ofAnswer) {
+    static Optional<BodySteps> read(MappingReader fields, boolean ofAnswer) {
         if (!fields.has("body")) {
             return Optional.empty();
         }
@@ -51,7 +51,7 @@ final class BodyStepsReader {
         return Optional.of(new BodySteps(steps));
     }
 
-    private static Optional<Step> step(Fields fields, boolean ofAnswer) {
+    private static Optional<Step> step(MappingReader fields, boolean ofAnswer) {
         Optional<Edit> patch = PatchReader.read(fields);
         Optional<Edit> merge = merge(fields);
         Optional<Edit> project =
@@ -69,7 +69,7 @@ final class BodyStepsReader {
         return patch.or(() -> merge).or(() -> project).map(edit -> new Step(when, edit));
     }
 
-    private static Optional<Edit> merge(Fields fields) {
+    private static Optional<Edit> merge(MappingReader fields) {
         Tree tree = fields.json("merge");
         if (tree == null) {
             return Optional.empty();
@@ -81,7 +81,7 @@ final class BodyStepsReader {
     }
 
     /** Returns single-line JSON and reports invalid templates in it. */
-    static String text(Fields fields, String field, Tree tree) {
+    static String text(MappingReader fields, String field, Tree tree) {
         Mistakes mistakes = fields.mistakes();
         ConfigPath path = fields.place(field).path();
         templates(mistakes, tree, path);
@@ -100,7 +100,7 @@ final class BodyStepsReader {
         }
     }
 
-    private static Edit project(Fields fields, String text) {
+    private static Edit project(MappingReader fields, String text) {
         Projection.mistake(text).ifPresent(mistake -> fields.mistake("project", mistake, "an expression in JSONata"));
         return new BodySteps.Project(text);
     }
@@ -139,7 +139,7 @@ final class BodyStepsReader {
         private PatchReader() {}
 
         /** Empty if the step is not a patch. */
-        static Optional<Edit> read(Fields fields) {
+        static Optional<Edit> read(MappingReader fields) {
             boolean skipped = fields.value("on-failure", PatchReader::skips, "refuse or skip")
                     .orElse(false);
             if (!fields.has("patch")) {
@@ -166,7 +166,7 @@ final class BodyStepsReader {
             };
         }
 
-        private static Operation operation(Fields fields) {
+        private static Operation operation(MappingReader fields) {
             Op op = fields.required("op", PatchReader::op, OPS, Op.TEST);
             String path = pointer(fields, "path").orElse("");
             if (!fields.has("path")) {
@@ -187,7 +187,7 @@ final class BodyStepsReader {
         }
 
         /** The empty pointer selects the whole body. */
-        private static Optional<String> pointer(Fields fields, String field) {
+        private static Optional<String> pointer(MappingReader fields, String field) {
             return fields.value(
                     field,
                     text -> Optional.of(text)
@@ -195,7 +195,7 @@ final class BodyStepsReader {
                     POINTER);
         }
 
-        private static void check(Fields fields, Op op, String path, Optional<String> from) {
+        private static void check(MappingReader fields, Op op, String path, Optional<String> from) {
             boolean moves = op == Op.MOVE || op == Op.COPY;
             boolean valued = op == Op.ADD || op == Op.REPLACE || op == Op.TEST;
             if (moves != fields.has("from")) {

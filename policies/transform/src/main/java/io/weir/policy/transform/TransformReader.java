@@ -2,8 +2,8 @@ package io.weir.policy.transform;
 
 import io.weir.config.model.BodyFormat;
 import io.weir.config.model.EnumNames;
-import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Terms;
 import io.weir.policy.transform.Transform.Soap;
 import io.weir.policy.transform.Transform.SoapSide;
@@ -28,7 +28,7 @@ final class TransformReader {
 
     private TransformReader() {}
 
-    static Transform read(String name, Fields fields) {
+    static Transform read(String name, MappingReader fields) {
         Optional<Transform.Request> request =
                 fields.child("request", "a mapping with accept, to and body").map(TransformReader::request);
         Optional<Transform.Response> response =
@@ -54,7 +54,7 @@ final class TransformReader {
         return transform;
     }
 
-    private static void check(Fields fields, Transform transform) {
+    private static void check(MappingReader fields, Transform transform) {
         boolean request = transform.request().isPresent();
         boolean response = transform.response().isPresent();
         if (transform.soap().isPresent() && (request || response)) {
@@ -67,7 +67,7 @@ final class TransformReader {
         }
     }
 
-    private static Transform.Request request(Fields fields) {
+    private static Transform.Request request(MappingReader fields) {
         Transform.Request request = new Transform.Request(
                 fields.words("accept", TYPE, TransformReader::type),
                 fields.value("to", TransformReader::type, TYPE).orElse(Transform.JSON),
@@ -79,7 +79,7 @@ final class TransformReader {
         return request;
     }
 
-    private static Transform.Response response(Fields fields, Optional<Transform.Request> request) {
+    private static Transform.Response response(MappingReader fields, Optional<Transform.Request> request) {
         String usual = defaultFrom(request);
         fields.renamed("offer", "formats");
         Transform.Response response = new Transform.Response(
@@ -110,7 +110,7 @@ final class TransformReader {
                 .filter(one -> BodyFormat.of(one).isPresent());
     }
 
-    private static Transform.Xml xml(Fields fields) {
+    private static Transform.Xml xml(MappingReader fields) {
         Transform.Xml xml = new Transform.Xml(
                 fields.value("root", TransformReader::element, ELEMENT),
                 types(fields, Types.INFERRED),
@@ -125,13 +125,13 @@ final class TransformReader {
         return Optional.of(text).filter(name -> ELEMENTS.matcher(name).matches());
     }
 
-    private static Types form(Fields fields) {
+    private static Types form(MappingReader fields) {
         Types types = types(fields, Types.TEXT);
         fields.end();
         return types;
     }
 
-    private static Transform.Csv csv(Fields fields) {
+    private static Transform.Csv csv(MappingReader fields) {
         Transform.Csv csv = new Transform.Csv(
                 fields.value(
                                 "delimiter",
@@ -155,7 +155,7 @@ final class TransformReader {
         return good ? Optional.of(text.charAt(0)) : Optional.empty();
     }
 
-    private static Types types(Fields fields, Types normal) {
+    private static Types types(MappingReader fields, Types normal) {
         return fields.value("types", text -> Terms.oneOf(Types.values(), EnumNames::of, text), "text or inferred")
                 .orElse(normal);
     }
@@ -170,11 +170,11 @@ final class TransformReader {
 
         private SoapReader() {}
 
-        static Optional<Soap> read(Fields parent) {
+        static Optional<Soap> read(MappingReader parent) {
             return parent.child("soap", EXPECTED).map(SoapReader::soap);
         }
 
-        private static Soap soap(Fields fields) {
+        private static Soap soap(MappingReader fields) {
             String operation = fields.required("operation", TransformReader::element, ELEMENT, "operation");
             Soap soap = new Soap(
                     fields.value(
@@ -204,7 +204,7 @@ final class TransformReader {
             return operation + "Response";
         }
 
-        private static Map<String, String> header(Fields fields) {
+        private static Map<String, String> header(MappingReader fields) {
             Map<String, String> header = new LinkedHashMap<>();
             fields.pairs("header", "a mapping of elements to texts", (key, value, place) -> {
                 boolean good = TransformReader.element(key).isPresent()

@@ -1,8 +1,8 @@
 package io.weir.policy.validate;
 
 import io.weir.config.json.JsonLimits;
-import io.weir.config.parse.Fields;
-import io.weir.config.parse.Fields.NumberFields;
+import io.weir.config.parse.MappingReader;
+import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
@@ -20,7 +20,7 @@ final class ValidateReader {
 
     private ValidateReader() {}
 
-    static Validation read(String name, Fields fields) {
+    static Validation read(String name, MappingReader fields) {
         int most = (int) NumberFields.size(fields, "max-body", Validation.BODY_BYTES, MIN_BODY, MAX_BODY);
         JsonLimits json = fields.child("json", "a mapping such as { max-depth: 20 }, or {}")
                 .map(ValidateReader::limits)
@@ -42,7 +42,7 @@ final class ValidateReader {
         return new Validation(name, most, json, schema.or(() -> openapi));
     }
 
-    private static void oneContract(Fields fields) {
+    private static void oneContract(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         if (fields.has("schema") && fields.has("openapi")) {
             mistakes.add(fields.place(), "has a schema and openapi", "one of them");
@@ -51,14 +51,14 @@ final class ValidateReader {
         }
     }
 
-    private static void belongs(Fields fields, String field, String to) {
+    private static void belongs(MappingReader fields, String field, String to) {
         if (fields.has(field) && !fields.has(to)) {
             fields.tree(field);
             fields.mistake(field, "requires " + to, to + " as well");
         }
     }
 
-    private static JsonLimits limits(Fields fields) {
+    private static JsonLimits limits(MappingReader fields) {
         JsonLimits usual = JsonLimits.DEFAULT;
         JsonLimits limits = new JsonLimits(
                 NumberFields.integer(fields, "max-depth", usual.depth(), 1, 200),
@@ -80,15 +80,15 @@ final class ValidateReader {
         };
     }
 
-    private static boolean required(Fields fields) {
+    private static boolean required(MappingReader fields) {
         return fields.value("required", Terms::bool, Terms.TRUTH).orElse(true);
     }
 
-    private static boolean formats(Fields fields) {
+    private static boolean formats(MappingReader fields) {
         return fields.value("formats", Terms::bool, Terms.TRUTH).orElse(false);
     }
 
-    private static Validation.OpenApi openApi(Fields fields, Tree tree) {
+    private static Validation.OpenApi openApi(MappingReader fields, Tree tree) {
         return new Validation.OpenApi(
                 fields.jsonSource("openapi", tree),
                 fields.value("base-path", ValidateReader::basePath, "a path such as /v1, without a slash at its end"),

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the fields of one mapping. Every getter marks its field as known; {@link #end} reports the rest. After an error
  * a placeholder is returned, so that reading continues and finds further errors.
  */
-public final class Fields {
+public final class MappingReader {
     private static final Set<String> SECRETS = Set.of("password", "sha256", "secret", "client-secret");
 
     private final Reading reading;
@@ -36,20 +36,20 @@ public final class Fields {
     private final List<String> reserved = new ArrayList<>();
     private Map<String, String> earlierNames = Map.of();
 
-    private Fields(Reading reading, Mapping mapping, ConfigPath path) {
+    private MappingReader(Reading reading, Mapping mapping, ConfigPath path) {
         this.reading = reading;
         this.mapping = mapping;
         this.path = path;
     }
 
     /** Anything but a mapping is reported and then treated as an empty mapping. */
-    static Fields of(Reading reading, Tree tree, ConfigPath path, String expected) {
+    static MappingReader of(Reading reading, Tree tree, ConfigPath path, String expected) {
         if (tree instanceof Mapping mapping) {
-            return new Fields(reading, mapping, path);
+            return new MappingReader(reading, mapping, path);
         }
         boolean secret = expected.contains("{ sha256:") || expected.contains("{ password:");
         reading.mistakes().add(new Place(tree.at(), path), "is " + (secret ? tree.hidden() : tree.kind()), expected);
-        Fields none = new Fields(reading, new Mapping(tree.at(), Map.of()), path);
+        MappingReader none = new MappingReader(reading, new Mapping(tree.at(), Map.of()), path);
         none.broken = true;
         return none;
     }
@@ -61,7 +61,7 @@ public final class Fields {
     }
 
     /** The field {@code now} may also be written with its earlier name. */
-    public Fields renamed(String earlier, String now) {
+    public MappingReader renamed(String earlier, String now) {
         reading.observer().renamed(path, earlier, now);
         Entry entry = mapping.entries().get(earlier);
         if (entry != null) {
@@ -169,7 +169,7 @@ public final class Fields {
     }
 
     /** The mapping under {@code field}. */
-    public Optional<Fields> child(String field, String expected) {
+    public Optional<MappingReader> child(String field, String expected) {
         return Optional.ofNullable(tree(field)).map(tree -> of(reading, tree, at(field), expected));
     }
 
@@ -238,7 +238,7 @@ public final class Fields {
     }
 
     /** Marks fields as reserved for a future version; they are rejected with that reason. */
-    public Fields reserved(String... names) {
+    public MappingReader reserved(String... names) {
         reserved.addAll(List.of(names));
         return this;
     }
@@ -280,7 +280,7 @@ public final class Fields {
     }
 
     /** The mapping at an item of a list. */
-    public Fields item(Tree tree, ConfigPath at, String expected) {
+    public MappingReader item(Tree tree, ConfigPath at, String expected) {
         return of(reading, tree, at, expected);
     }
 
@@ -288,13 +288,13 @@ public final class Fields {
     public static final class NumberFields {
         private NumberFields() {}
 
-        public static int integer(Fields fields, String field, int normal, int from, int to) {
+        public static int integer(MappingReader fields, String field, int normal, int from, int to) {
             String expected = "a whole number from " + from + " to " + to;
             return fields.value(field, text -> Terms.integer(text, from, to), expected)
                     .orElse(normal);
         }
 
-        public static long size(Fields fields, String field, long normal, long from, long to) {
+        public static long size(MappingReader fields, String field, long normal, long from, long to) {
             String expected = "a size with its unit, e.g. 32KiB, from " + Units.size(from) + " to " + Units.size(to);
             return fields.<Long>value(
                             field,
@@ -307,7 +307,7 @@ public final class Fields {
                     .orElse(normal);
         }
 
-        public static Duration duration(Fields fields, String field, Duration normal, Duration least) {
+        public static Duration duration(MappingReader fields, String field, Duration normal, Duration least) {
             String bound = least.isZero() ? "0 for none" : "at least " + Units.duration(least);
             String expected = "a duration with its unit, e.g. 300ms, 5s or 1m; " + bound;
             return fields.value(
@@ -315,7 +315,7 @@ public final class Fields {
                     .orElse(normal);
         }
 
-        public static int percent(Fields fields, String field, int normal) {
+        public static int percent(MappingReader fields, String field, int normal) {
             return fields.<Integer>value(
                             field,
                             text -> {
