@@ -6,7 +6,7 @@ import io.weir.config.model.AdaptationRule.Form;
 import io.weir.config.model.AdaptationRule.ValuePlace;
 import io.weir.config.model.AdaptationRule.Word;
 import io.weir.config.model.EnumNames;
-import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -32,7 +32,7 @@ final class ApiReader {
         Api.Versioning versioning = fields.child("versioning", "a mapping such as { by: path }")
                 .map(ApiReader::versioning)
                 .orElse(new Api.Versioning(Api.By.PATH, ""));
-        Map<String, Place> adapted = new HashMap<>();
+        Map<String, ConfigLocation> adapted = new HashMap<>();
         List<Api.Version> versions =
                 AdaptedVersions.resolve(versions(fields, path, versioning, adapted), adapted, fields.mistakes());
         Api api = new Api(name, hosts, path, policies, versioning, versions);
@@ -65,7 +65,7 @@ final class ApiReader {
     }
 
     private static List<Api.Version> versions(
-            MappingReader fields, String path, Api.Versioning versioning, Map<String, Place> adapted) {
+            MappingReader fields, String path, Api.Versioning versioning, Map<String, ConfigLocation> adapted) {
         Set<String> seen = new HashSet<>();
         List<Api.Version> versions = fields.items("versions", VERSIONS, (item, at) -> {
             MappingReader version =
@@ -89,7 +89,7 @@ final class ApiReader {
             String path,
             Api.Versioning versioning,
             Set<String> seen,
-            Map<String, Place> adapted) {
+            Map<String, ConfigLocation> adapted) {
         String name = fields.required("name", Terms::name, Terms.NAME, "");
         if (!name.isEmpty() && !seen.add(name)) {
             fields.mistake("name", "there is another version \"" + name + "\"", "each version once");
@@ -156,12 +156,13 @@ final class ApiReader {
          *
          * @param places the location of each adaptation's base reference, by version name
          */
-        static List<Api.Version> resolve(List<Api.Version> versions, Map<String, Place> places, Mistakes mistakes) {
+        static List<Api.Version> resolve(
+                List<Api.Version> versions, Map<String, ConfigLocation> places, Mistakes mistakes) {
             Map<String, Api.Version> byName = new HashMap<>();
             versions.forEach(version -> byName.putIfAbsent(version.name(), version));
             List<Api.Version> resolved = new ArrayList<>();
             for (Api.Version version : versions) {
-                Place at = places.get(version.name());
+                ConfigLocation at = places.get(version.name());
                 Api.Version end = version.adapt().isEmpty() || at == null ? null : end(version, byName, mistakes, at);
                 resolved.add(end == null ? version : version.to(end.to()));
             }
@@ -169,7 +170,7 @@ final class ApiReader {
         }
 
         private static Api.@Nullable Version end(
-                Api.Version first, Map<String, Api.Version> byName, Mistakes mistakes, Place at) {
+                Api.Version first, Map<String, Api.Version> byName, Mistakes mistakes, ConfigLocation at) {
             Set<String> seen = new LinkedHashSet<>(List.of(first.name()));
             Api.Version version = first;
             for (Optional<Adaptation> adapt = first.adapt(); adapt.isPresent(); adapt = version.adapt()) {

@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Place.Position;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -2,8 +2,8 @@ package io.weir.config.parse;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.GatewayConfig.Defaults;
-import io.weir.config.parse.Place.ConfigPath;
-import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.Reading.NameRegistry;
 import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;

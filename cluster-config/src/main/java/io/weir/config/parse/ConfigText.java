@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.StringWriter;

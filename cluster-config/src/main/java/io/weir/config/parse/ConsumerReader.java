@@ -58,15 +58,15 @@ final class ConsumerReader {
     /** Registers a reused consumer for the cross-checks, as {@link #read} would. */
     static void registerReused(Reading reading, Consumer consumer) {
         CrossChecks checks = reading.checks();
-        reading.names().declare(NameRegistry.Kind.CONSUMER, consumer.name(), Place.NOWHERE);
-        consumer.apiKeys().forEach(key -> checks.apiKey(key.sha256(), Place.NOWHERE));
-        consumer.basic().ifPresent(basic -> checks.unique(USER_NAME, basic.username(), Place.NOWHERE));
-        consumer.tokens().forEach(token -> TokenSubjectReader.note(checks, token, Place.NOWHERE));
-        consumer.certificates().forEach(name -> checks.unique(CERTIFICATE_NAME, name, Place.NOWHERE));
+        reading.names().declare(NameRegistry.Kind.CONSUMER, consumer.name(), ConfigLocation.NOWHERE);
+        consumer.apiKeys().forEach(key -> checks.apiKey(key.sha256(), ConfigLocation.NOWHERE));
+        consumer.basic().ifPresent(basic -> checks.unique(USER_NAME, basic.username(), ConfigLocation.NOWHERE));
+        consumer.tokens().forEach(token -> TokenSubjectReader.note(checks, token, ConfigLocation.NOWHERE));
+        consumer.certificates().forEach(name -> checks.unique(CERTIFICATE_NAME, name, ConfigLocation.NOWHERE));
         consumer.signatureKeys().stream()
                 .map(SignatureKey::id)
                 .distinct()
-                .forEach(id -> checks.unique(SignatureKeyReader.KEY_ID, id, Place.NOWHERE));
+                .forEach(id -> checks.unique(SignatureKeyReader.KEY_ID, id, ConfigLocation.NOWHERE));
     }
 
     private static Consumer.ApiKey key(MappingReader fields) {
@@ -123,7 +123,7 @@ final class ConsumerReader {
             });
         }
 
-        static void note(CrossChecks checks, Consumer.TokenSubject token, Place place) {
+        static void note(CrossChecks checks, Consumer.TokenSubject token, ConfigLocation place) {
             checks.unique("subject", token.issuer() + " " + token.subject(), place);
         }
     }

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.util.List;
 import java.util.Locale;

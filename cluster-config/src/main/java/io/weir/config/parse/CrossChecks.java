@@ -40,16 +40,16 @@ final class CrossChecks {
             Action action,
             String path,
             List<FieldEdits> edits,
-            Place policiesAt,
-            Place at) {
+            ConfigLocation policiesAt,
+            ConfigLocation at) {
         Set<String> parameters() {
             return PathPattern.of(path).map(PathPattern::parameters).orElse(Set.of());
         }
     }
 
     private final Mistakes mistakes;
-    private final Map<String, Place> keys = new HashMap<>();
-    private final Map<String, Place> credentials = new HashMap<>();
+    private final Map<String, ConfigLocation> keys = new HashMap<>();
+    private final Map<String, ConfigLocation> credentials = new HashMap<>();
     private final Map<Integer, List<Listener>> byPort = new HashMap<>();
     private final List<Routable> routables = new ArrayList<>();
     private final RouteTies ties;
@@ -66,16 +66,16 @@ final class CrossChecks {
         return tcp;
     }
 
-    void apiKey(String sha256, Place place) {
-        Place first = keys.putIfAbsent(sha256, place);
+    void apiKey(String sha256, ConfigLocation place) {
+        ConfigLocation first = keys.putIfAbsent(sha256, place);
         if (first != null) {
             mistakes.add(place, "the same key is in line " + first.at().line(), "each key once, for one consumer");
         }
     }
 
     /** @param kind the value that must be unique among consumers: a user name, certificate or key id */
-    void unique(String kind, String value, Place place) {
-        Place first = credentials.putIfAbsent(kind + " " + value, place);
+    void unique(String kind, String value, ConfigLocation place) {
+        ConfigLocation first = credentials.putIfAbsent(kind + " " + value, place);
         if (first != null) {
             String message = "the same " + kind + " is in line " + first.at().line();
             mistakes.add(place, message, "each once, for one consumer");
@@ -83,7 +83,7 @@ final class CrossChecks {
     }
 
     /** Two sockets cannot share a port on one address; {@code 0.0.0.0} and {@code ::} are every address. */
-    void listener(Listener listener, Place place) {
+    void listener(Listener listener, ConfigLocation place) {
         clientCertificatesRequested |=
                 listener.tls().flatMap(ListenerTls::client).isPresent();
         HostPort address = listener.address();
@@ -106,7 +106,7 @@ final class CrossChecks {
         return host.equals("0.0.0.0") || host.equals("::");
     }
 
-    void route(Route route, Place policiesAt, Place at) {
+    void route(Route route, ConfigLocation policiesAt, ConfigLocation at) {
         ties.route(route, at);
         add(route, policiesAt, at);
     }
@@ -114,10 +114,10 @@ final class CrossChecks {
     /** Registers a route reused from an earlier, valid configuration. */
     void registerReused(Route route) {
         ties.registerReused(route);
-        add(route, Place.NOWHERE, Place.NOWHERE);
+        add(route, ConfigLocation.NOWHERE, ConfigLocation.NOWHERE);
     }
 
-    private void add(Route route, Place policiesAt, Place at) {
+    private void add(Route route, ConfigLocation policiesAt, ConfigLocation at) {
         routables.add(new Routable(
                 route.policies(),
                 List.of(),
@@ -325,9 +325,9 @@ final class CrossChecks {
 
     /** Checks upstreams and routes against TCP listeners, which have no request to read values from. */
     static final class TcpChecks {
-        private record Use(String listener, String upstream, Place place) {}
+        private record Use(String listener, String upstream, ConfigLocation place) {}
 
-        private record Named(String listener, Place place) {}
+        private record Named(String listener, ConfigLocation place) {}
 
         private final Mistakes mistakes;
         private final List<Use> uses = new ArrayList<>();
@@ -339,7 +339,7 @@ final class CrossChecks {
         }
 
         /** @param place of its {@code tcp} */
-        void listener(Listener listener, Place place) {
+        void listener(Listener listener, ConfigLocation place) {
             listener.tcp().ifPresent(tcp -> {
                 listeners.add(listener.name());
                 Set<String> upstreams = new TreeSet<>(tcp.byName().values());
@@ -348,7 +348,7 @@ final class CrossChecks {
             });
         }
 
-        void route(Route route, Place place) {
+        void route(Route route, ConfigLocation place) {
             route.match().listeners().forEach(name -> named.add(new Named(name, place)));
         }
 
@@ -388,7 +388,7 @@ final class CrossChecks {
         }
 
         /** HTTP connections are shared between clients, so a PROXY header cannot identify one. */
-        void forwards(Upstream upstream, Place place) {
+        void forwards(Upstream upstream, ConfigLocation place) {
             if (upstream.proxyProtocol().isPresent()) {
                 String message =
                         "upstream \"" + upstream.name() + "\" has proxy-protocol, which only tcp listeners send";

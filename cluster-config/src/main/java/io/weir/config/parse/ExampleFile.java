@@ -4,8 +4,8 @@ import io.weir.config.adapt.AdaptationVerifier;
 import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.GatewayConfig;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.IOException;
@@ -36,7 +36,9 @@ public final class ExampleFile {
                 || list.items().isEmpty()
                 || list.items().size() > MAX) {
             mistakes.add(
-                    new Place(tree.at(), ConfigPath.ROOT), "is " + tree.kind(), "a list of 1 to " + MAX + " examples");
+                    new ConfigLocation(tree.at(), ConfigPath.ROOT),
+                    "is " + tree.kind(),
+                    "a list of 1 to " + MAX + " examples");
             return;
         }
         Reading reading = Reading.of(mistakes, Reading.Observer.NONE);

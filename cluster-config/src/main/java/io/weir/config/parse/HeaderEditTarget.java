@@ -40,7 +40,7 @@ public enum HeaderEditTarget {
     private record Refusal(String message, String expected) {}
 
     /** Whether the edit is allowed; reports an error if not. */
-    boolean allows(EditKind how, String name, Mistakes mistakes, Place place) {
+    boolean allows(EditKind how, String name, Mistakes mistakes, ConfigLocation place) {
         Optional<Refusal> refusal = refusal(how, name.toLowerCase(Locale.ROOT));
         refusal.ifPresent(why -> mistakes.add(place, why.message, why.expected));
         return refusal.isEmpty();
@@ -87,7 +87,7 @@ public enum HeaderEditTarget {
         Mistakes mistakes = fields.mistakes();
         List<String> names = new ArrayList<>();
         fields.items("remove", NAME, (item, at) -> {
-            Place place = new Place(item.at(), at);
+            ConfigLocation place = new ConfigLocation(item.at(), at);
             Optional<String> name = item instanceof Scalar scalar && !scalar.absent()
                     ? Terms.headerName(scalar.text())
                     : Optional.empty();

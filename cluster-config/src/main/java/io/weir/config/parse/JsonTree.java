@@ -7,8 +7,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import io.weir.config.parse.Place.ConfigPath;
-import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.IOException;
@@ -105,7 +105,7 @@ final class JsonTree {
             if (first != null) {
                 String where = "appears twice; the first one is in line "
                         + first.keyAt().line();
-                mistakes.add(new Place(keyAt, field), where, "each field once");
+                mistakes.add(new ConfigLocation(keyAt, field), where, "each field once");
             }
         }
         return new Tree.Mapping(at, entries);

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -91,7 +91,8 @@ public final class JsonValues {
     private JsonNode truth(Tree.Scalar scalar, ConfigPath path) {
         boolean yes = scalar.text().equals("true");
         if (!yes && !scalar.text().equals("false")) {
-            mistakes.add(new Place(scalar.at(), path), "is " + scalar.kind(), "true or false; a text in quotes");
+            mistakes.add(
+                    new ConfigLocation(scalar.at(), path), "is " + scalar.kind(), "true or false; a text in quotes");
         }
         return NODES.booleanNode(yes);
     }
@@ -99,7 +100,8 @@ public final class JsonValues {
     private JsonNode number(Tree.Scalar scalar, ConfigPath path) {
         String text = scalar.text();
         if (!NUMBER.matcher(text).matches()) {
-            mistakes.add(new Place(scalar.at(), path), "is " + scalar.kind(), "a JSON number; a text in quotes");
+            mistakes.add(
+                    new ConfigLocation(scalar.at(), path), "is " + scalar.kind(), "a JSON number; a text in quotes");
             return NODES.numberNode(0);
         }
         boolean whole = text.chars().allMatch(c -> c == '-' || c >= '0' && c <= '9');

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.JsonSource;
-import io.weir.config.parse.Place.ConfigPath;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.Tree.Entry;
 import io.weir.config.parse.Tree.Mapping;
 import io.weir.config.parse.Tree.Scalar;
@@ -48,7 +48,8 @@ public final class MappingReader {
             return new MappingReader(reading, mapping, path);
         }
         boolean secret = expected.contains("{ sha256:") || expected.contains("{ password:");
-        reading.mistakes().add(new Place(tree.at(), path), "is " + (secret ? tree.hidden() : tree.kind()), expected);
+        reading.mistakes()
+                .add(new ConfigLocation(tree.at(), path), "is " + (secret ? tree.hidden() : tree.kind()), expected);
         MappingReader none = new MappingReader(reading, new Mapping(tree.at(), Map.of()), path);
         none.broken = true;
         return none;
@@ -69,7 +70,7 @@ public final class MappingReader {
             earlierNames.put(now, earlier);
             known.add(earlier);
             if (mapping.entries().containsKey(now)) {
-                Place place = new Place(entry.keyAt(), path.field(earlier));
+                ConfigLocation place = new ConfigLocation(entry.keyAt(), path.field(earlier));
                 reading.mistakes().add(place, "is also set as " + now + ", its new name", "one of the two names");
             }
         }
@@ -85,14 +86,14 @@ public final class MappingReader {
         return path.field(earlierNames.getOrDefault(field, field));
     }
 
-    public Place place() {
-        return new Place(mapping.at(), path);
+    public ConfigLocation place() {
+        return new ConfigLocation(mapping.at(), path);
     }
 
     /** The location of the field's value, or of the mapping if the field is absent. */
-    public Place place(String field) {
+    public ConfigLocation place(String field) {
         Entry entry = entry(field);
-        return new Place(entry == null ? mapping.at() : entry.value().at(), at(field));
+        return new ConfigLocation(entry == null ? mapping.at() : entry.value().at(), at(field));
     }
 
     public boolean has(String field) {
@@ -118,7 +119,8 @@ public final class MappingReader {
             return null;
         }
         if (entry.value() instanceof Scalar scalar && scalar.absent()) {
-            reading.mistakes().add(new Place(entry.keyAt(), at(field)), "has no value", "a value, or omit the field");
+            reading.mistakes()
+                    .add(new ConfigLocation(entry.keyAt(), at(field)), "has no value", "a value, or omit the field");
             return null;
         }
         return entry.value();
@@ -164,7 +166,7 @@ public final class MappingReader {
     public void missing(String field, String expected) {
         known.add(field);
         if (!broken) {
-            reading.mistakes().add(new Place(mapping.at(), at(field)), "is missing", expected);
+            reading.mistakes().add(new ConfigLocation(mapping.at(), at(field)), "is missing", expected);
         }
     }
 
@@ -203,7 +205,7 @@ public final class MappingReader {
                     item instanceof Scalar scalar && !scalar.absent() ? parse.apply(scalar.text()) : Optional.empty();
             word.ifPresent(words::add);
             if (word.isEmpty()) {
-                reading.mistakes().add(new Place(item.at(), at), "is " + item.kind(), expected);
+                reading.mistakes().add(new ConfigLocation(item.at(), at), "is " + item.kind(), expected);
             }
             return word;
         });
@@ -228,7 +230,7 @@ public final class MappingReader {
             return;
         }
         pairs.entries().forEach((key, entry) -> {
-            Place place = new Place(entry.keyAt(), at(field).field(key));
+            ConfigLocation place = new ConfigLocation(entry.keyAt(), at(field).field(key));
             if (entry.value() instanceof Scalar scalar && !scalar.absent()) {
                 read.pair(key, scalar.text(), place);
             } else {
@@ -250,7 +252,7 @@ public final class MappingReader {
             if (known.contains(name)) {
                 return;
             }
-            Place place = new Place(entry.keyAt(), path.field(name));
+            ConfigLocation place = new ConfigLocation(entry.keyAt(), path.field(name));
             if (reserved.contains(name)) {
                 reading.mistakes().add(place, "is not supported yet", "");
             } else {
@@ -262,7 +264,7 @@ public final class MappingReader {
 
     /** Takes a key and its value. */
     public interface PairReader {
-        void pair(String key, String value, Place keyPlace);
+        void pair(String key, String value, ConfigLocation keyPlace);
     }
 
     /** Reads a mapping that is written here, or {@code file:PATH}. */

@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
+import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Place.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +18,7 @@ public final class Mistakes {
         this.file = file;
     }
 
-    public void add(Place place, String message, String expected) {
+    public void add(ConfigLocation place, String message, String expected) {
         add(place.at(), place.path().toString(), message, expected);
     }
 

@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.EnumNames;
-import io.weir.config.parse.Place.ConfigPath;
-import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ConfigLocation.Position;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -61,10 +61,10 @@ record Reading(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observ
             }
         }
 
-        private record Use(Kind kind, String name, Place place) {}
+        private record Use(Kind kind, String name, ConfigLocation place) {}
 
         private final Mistakes mistakes;
-        private final Map<Kind, Map<String, Place>> declared = new EnumMap<>(Kind.class);
+        private final Map<Kind, Map<String, ConfigLocation>> declared = new EnumMap<>(Kind.class);
         private final List<Use> uses = new ArrayList<>();
         private final Map<Object, Object> once = new HashMap<>();
 
@@ -82,8 +82,9 @@ record Reading(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observ
             return name;
         }
 
-        void declare(Kind kind, String name, Place place) {
-            Place first = declared.computeIfAbsent(kind, any -> new HashMap<>()).putIfAbsent(name, place);
+        void declare(Kind kind, String name, ConfigLocation place) {
+            ConfigLocation first =
+                    declared.computeIfAbsent(kind, any -> new HashMap<>()).putIfAbsent(name, place);
             if (first != null) {
                 String where = "there is another " + kind.word() + " \"" + name + "\" in line "
                         + first.at().line();
@@ -98,7 +99,7 @@ record Reading(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observ
             return places;
         }
 
-        void use(Kind kind, String name, Place place) {
+        void use(Kind kind, String name, ConfigLocation place) {
             if (!declared.getOrDefault(kind, Map.of()).containsKey(name)) {
                 uses.add(new Use(kind, name, place));
             }
@@ -114,7 +115,7 @@ record Reading(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observ
         /** Reports all unresolved references. */
         void check() {
             for (Use use : uses) {
-                Map<String, Place> names = declared.getOrDefault(use.kind, Map.of());
+                Map<String, ConfigLocation> names = declared.getOrDefault(use.kind, Map.of());
                 if (!names.containsKey(use.name) && !mistakes.full()) {
                     String expected = names.isEmpty() ? "a declared " + use.kind.word() : "";
                     String message = "there is no " + use.kind.word() + " \"" + use.name + "\""

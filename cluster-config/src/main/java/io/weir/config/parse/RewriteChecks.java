@@ -15,7 +15,7 @@ final class RewriteChecks {
     private final Set<String> parameters;
     private final boolean openPath;
     private final boolean ofApi;
-    private final Place place;
+    private final ConfigLocation place;
 
     /**
      * @param policies of the route
@@ -28,7 +28,7 @@ final class RewriteChecks {
             Set<String> parameters,
             boolean openPath,
             boolean ofApi,
-            Place place) {
+            ConfigLocation place) {
         this.mistakes = mistakes;
         this.policies = policies;
         this.parameters = parameters;

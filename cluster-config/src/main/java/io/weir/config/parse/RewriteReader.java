@@ -190,7 +190,7 @@ public final class RewriteReader {
             return head == null ? Terms.queryName(text) : Terms.headerName(text);
         }
 
-        private boolean mayEdit(EditKind how, String name, Place place) {
+        private boolean mayEdit(EditKind how, String name, ConfigLocation place) {
             return head == null || head.allows(how, name, mistakes(), place);
         }
 
@@ -237,7 +237,7 @@ public final class RewriteReader {
             return templates;
         }
 
-        private boolean isGood(EditKind how, String name, Place place) {
+        private boolean isGood(EditKind how, String name, ConfigLocation place) {
             if (name(name).isEmpty()) {
                 mistakes().add(place, "is not a name that can be edited", names());
                 return false;
@@ -245,7 +245,7 @@ public final class RewriteReader {
             return mayEdit(how, name, place);
         }
 
-        private boolean isNew(String name, Map<String, String> seen, Place place) {
+        private boolean isNew(String name, Map<String, String> seen, ConfigLocation place) {
             if (seen.putIfAbsent(plain(name), name) != null) {
                 mistakes().add(place, "appears twice (header names ignore case)", "each header once");
                 return false;
@@ -254,7 +254,7 @@ public final class RewriteReader {
         }
 
         /** The literal parts must be valid in a header value. */
-        private boolean checkLiterals(Template template, Place place) {
+        private boolean checkLiterals(Template template, ConfigLocation place) {
             boolean good = head == null
                     || Terms.headerValue(filled(template, UnaryOperator.identity()))
                             .isPresent();

@@ -4,8 +4,8 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.MappingReader.NumberFields;
-import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Reading.NameRegistry;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,12 +56,13 @@ final class RouteReader {
     /** Registers a reused route for the cross-checks, as {@link #read} would. */
     static void registerReused(Reading reading, Route route) {
         NameRegistry names = reading.names();
-        names.declare(NameRegistry.Kind.ROUTE, route.name(), Place.NOWHERE);
-        route.match().listeners().forEach(name -> names.use(NameRegistry.Kind.LISTENER, name, Place.NOWHERE));
-        route.policies().forEach(name -> names.use(NameRegistry.Kind.POLICY, name, Place.NOWHERE));
+        names.declare(NameRegistry.Kind.ROUTE, route.name(), ConfigLocation.NOWHERE);
+        route.match().listeners().forEach(name -> names.use(NameRegistry.Kind.LISTENER, name, ConfigLocation.NOWHERE));
+        route.policies().forEach(name -> names.use(NameRegistry.Kind.POLICY, name, ConfigLocation.NOWHERE));
         if (route.action() instanceof Action.Forward forward) {
             forward.targets()
-                    .forEach(target -> names.use(NameRegistry.Kind.UPSTREAM, target.upstream(), Place.NOWHERE));
+                    .forEach(
+                            target -> names.use(NameRegistry.Kind.UPSTREAM, target.upstream(), ConfigLocation.NOWHERE));
         }
         reading.checks().registerReused(route);
     }
@@ -142,7 +143,7 @@ final class RouteReader {
             matches.addAll(fields.items(field, FIELD_MATCH, (item, path) -> {
                 if (item instanceof Tree.Scalar scalar) {
                     if (name.apply(scalar.text()).isEmpty()) {
-                        fields.mistakes().add(new Place(item.at(), path), "is " + item.kind(), expected);
+                        fields.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), expected);
                     }
                     return new Match.FieldMatch(scalar.text(), Optional.empty());
                 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * on one path need no pairwise comparison.
  */
 final class RouteTies {
-    private record Claim(String name, Match match, Place place) {}
+    private record Claim(String name, Match match, ConfigLocation place) {}
 
     private record Group(String host, String path, int fields, boolean methods, boolean listeners) {}
 
@@ -37,7 +37,7 @@ final class RouteTies {
         this.mistakes = mistakes;
     }
 
-    void route(Route route, Place place) {
+    void route(Route route, ConfigLocation place) {
         claim(new Claim("route \"" + route.name() + "\"", route.match(), place));
     }
 
@@ -47,7 +47,7 @@ final class RouteTies {
     }
 
     /** An API claims everything under its path and, with path versioning, under each version's path. */
-    void api(Api api, Place place) {
+    void api(Api api, ConfigLocation place) {
         String name = "api \"" + api.name() + "\"";
         String begin = api.path().endsWith("/") ? api.path() : api.path() + "/";
         claim(new Claim(name, under(api, begin), place));
@@ -83,7 +83,7 @@ final class RouteTies {
             claims.keySet().forEach(group -> paths.add(group.path));
             for (Route route : untied) {
                 if (paths.contains(AmbiguityWarnings.shape(route.match().path()))) {
-                    route(route, Place.NOWHERE);
+                    route(route, ConfigLocation.NOWHERE);
                 }
             }
         }

@@ -16,14 +16,14 @@ public final class TemplateReader {
     static final String EXPECTED = "text with variables such as {path.id}, {query.page|1} or {jwt.sub}";
 
     private final Mistakes mistakes;
-    private final Place place;
+    private final ConfigLocation place;
     private final String text;
     private final boolean ofAnswer;
     private final List<Template.Part> parts = new ArrayList<>();
     private final StringBuilder plain = new StringBuilder();
     private boolean bad;
 
-    private TemplateReader(Mistakes mistakes, Place place, String text, boolean ofAnswer) {
+    private TemplateReader(Mistakes mistakes, ConfigLocation place, String text, boolean ofAnswer) {
         this.mistakes = mistakes;
         this.place = place;
         this.text = text;
@@ -31,7 +31,7 @@ public final class TemplateReader {
     }
 
     /** @param ofAnswer whether response variables are available */
-    public static Optional<Template> read(Mistakes mistakes, Place place, String text, boolean ofAnswer) {
+    public static Optional<Template> read(Mistakes mistakes, ConfigLocation place, String text, boolean ofAnswer) {
         TemplateReader reader = new TemplateReader(mistakes, place, text, ofAnswer);
         reader.read();
         return reader.bad ? Optional.empty() : Optional.of(new Template(reader.parts));

@@ -1,8 +1,8 @@
 package io.weir.config.parse;
 
 import io.weir.config.model.Template;
-import io.weir.config.parse.Place.ConfigPath;
-import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ConfigLocation.Position;
 import java.util.Optional;
 
 /** Parses templates inside JSON values, which the configuration stores as text. Stateless. */
@@ -16,6 +16,7 @@ public final class TemplateText {
 
     /** Empty if invalid. */
     public static Optional<Template> read(String text) {
-        return TemplateReader.read(new Mistakes(""), new Place(new Position(1, 1), ConfigPath.ROOT), text, true);
+        return TemplateReader.read(
+                new Mistakes(""), new ConfigLocation(new Position(1, 1), ConfigPath.ROOT), text, true);
     }
 }

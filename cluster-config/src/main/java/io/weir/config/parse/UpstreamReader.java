@@ -17,8 +17,8 @@ import io.weir.config.model.Upstream.UpstreamLimits;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.config.model.Upstream.UpstreamTls;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.MappingReader.NumberFields;
-import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.Reading.NameRegistry;
 import io.weir.protocol.grpc.GrpcCode;
 import java.time.Duration;
@@ -88,7 +88,8 @@ final class UpstreamReader {
         List<Endpoint> endpoints = fields.items("endpoints", Terms.ADDRESS, (item, path) -> {
             Endpoint endpoint = endpoint(reading, item, path);
             if (!endpoint.address().host().isEmpty() && !seen.add(endpoint.id())) {
-                reading.mistakes().add(new Place(item.at(), path), "endpoint " + endpoint.id() + " appears twice", "");
+                reading.mistakes()
+                        .add(new ConfigLocation(item.at(), path), "endpoint " + endpoint.id() + " appears twice", "");
             }
             return endpoint;
         });
@@ -105,7 +106,7 @@ final class UpstreamReader {
         if (item instanceof Tree.Scalar scalar) {
             Optional<HostPort> address = Terms.hostPort(scalar.text(), 1);
             if (address.isEmpty()) {
-                reading.mistakes().add(new Place(item.at(), path), "is " + item.kind(), Terms.ADDRESS);
+                reading.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), Terms.ADDRESS);
             }
             return new Endpoint(address.orElse(none), 1);
         }

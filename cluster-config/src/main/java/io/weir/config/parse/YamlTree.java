@@ -1,7 +1,7 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.Place.ConfigPath;
-import io.weir.config.parse.Place.Position;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
+import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import java.io.StringReader;
@@ -167,7 +167,7 @@ final class YamlTree {
             Tree name = value(event, path, depth + 1);
             nodes = before;
             if (!(name instanceof Tree.Scalar key)) {
-                mistakes.add(new Place(keyAt, path), "a key must be a scalar", "a field's name");
+                mistakes.add(new ConfigLocation(keyAt, path), "a key must be a scalar", "a field's name");
                 value(events.next(), path, depth + 1);
                 continue;
             }
@@ -182,7 +182,7 @@ final class YamlTree {
             Tree.Entry first = entries.putIfAbsent(key.text(), new Tree.Entry(keyAt, value));
             if (first != null) {
                 mistakes.add(
-                        new Place(keyAt, field),
+                        new ConfigLocation(keyAt, field),
                         "appears twice; the first one is in line "
                                 + first.keyAt().line(),
                         "each field once");

@@ -4,11 +4,11 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.config.model.Template;
 import io.weir.config.model.Template.Variable;
+import io.weir.config.parse.ConfigLocation;
+import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.JsonValues;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.Mistakes;
-import io.weir.config.parse.Place;
-import io.weir.config.parse.Place.ConfigPath;
 import io.weir.config.parse.RewriteReader;
 import io.weir.config.parse.TemplateReader;
 import io.weir.config.parse.TemplateText;
@@ -96,7 +96,7 @@ final class BodyStepsReader {
                 templates(mistakes, sequence.items().get(i), path.item(i));
             }
         } else if (tree instanceof Tree.Scalar scalar && scalar.form() == Tree.Scalar.Form.TEXT) {
-            TemplateReader.read(mistakes, new Place(tree.at(), path), scalar.text(), false);
+            TemplateReader.read(mistakes, new ConfigLocation(tree.at(), path), scalar.text(), false);
         }
     }
 

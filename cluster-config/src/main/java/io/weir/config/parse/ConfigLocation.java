@@ -3,9 +3,9 @@ package io.weir.config.parse;
 import org.jspecify.annotations.Nullable;
 
 /** A location in the configuration: text position and field path. */
-public record Place(Position at, ConfigPath path) {
+public record ConfigLocation(Position at, ConfigPath path) {
     /** For items reused from an earlier text. An error there is located by a full parse. */
-    static final Place NOWHERE = new Place(Position.START, ConfigPath.ROOT);
+    static final ConfigLocation NOWHERE = new ConfigLocation(Position.START, ConfigPath.ROOT);
 
     /** A 1-based position in a text. */
     record Position(int line, int column) {
