@@ -81,7 +81,7 @@ final class AdaptationReader {
         return rules;
     }
 
-    static Adaptation.Example example(Reading reading, Tree item, ConfigPath at, List<MappingReader> places) {
+    static Adaptation.Example example(ReadContext reading, Tree item, ConfigPath at, List<MappingReader> places) {
         MappingReader fields = MappingReader.of(reading, item, at, EXAMPLES);
         places.add(fields);
         boolean request = fields.has("request");

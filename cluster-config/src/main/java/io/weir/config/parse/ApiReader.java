@@ -4,7 +4,7 @@ import io.weir.config.model.Api;
 import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.RouteReader.ActionReader;
 import java.time.LocalDate;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.weir.config.model.Certificate.Challenge;
 import io.weir.config.model.Certificate.ExternalAccount;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.model.SecretRef;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.weir.config.model.Route;
 import io.weir.config.model.Upstream;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.RevisionReader.ParsedText;
 import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.size.HeapGuard;
@@ -38,7 +38,7 @@ final class ConfigLists implements ListItemSink {
     final Items<Consumer> consumers;
     final Items<Certificate> certificates;
 
-    private final Reading reading;
+    private final ReadContext reading;
     private final HeapGuard guard;
     private final ParsedText before;
     private final Deque<ParsedText.Run> leftOut;
@@ -47,12 +47,12 @@ final class ConfigLists implements ListItemSink {
     private boolean anchored;
 
     /** For a full parse. */
-    ConfigLists(Reading reading, HeapGuard guard) {
+    ConfigLists(ReadContext reading, HeapGuard guard) {
         this(reading, guard, ParsedText.NONE, new ArrayDeque<>());
     }
 
     /** @param leftOut ranges omitted from the text, to be filled with the items of {@code before} */
-    ConfigLists(Reading reading, HeapGuard guard, ParsedText before, Deque<ParsedText.Run> leftOut) {
+    ConfigLists(ReadContext reading, HeapGuard guard, ParsedText before, Deque<ParsedText.Run> leftOut) {
         this.reading = reading;
         this.guard = guard;
         this.before = before;
@@ -134,7 +134,7 @@ final class ConfigLists implements ListItemSink {
             }
         }
 
-        private void again(ParsedText.Run run, List<T> earlier, BiConsumer<Reading, T> note) {
+        private void again(ParsedText.Run run, List<T> earlier, BiConsumer<ReadContext, T> note) {
             int[] at = Objects.requireNonNull(before.starts().get(run.field()));
             for (int i = run.from(); i < run.to(); i++) {
                 items.add(earlier.get(i));

@@ -4,7 +4,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.GatewayConfig.Defaults;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.Tree.ListItemSink;
 import io.weir.config.parse.Tree.SyntaxException;
 import io.weir.config.parse.UpstreamReader.PathHandlingReader;
@@ -30,11 +30,11 @@ public final class ConfigReader {
     }
 
     static ParseResult read(String text, String fileName, HeapGuard guard) {
-        Reading reading = Reading.of(fileName);
+        ReadContext reading = ReadContext.of(fileName);
         return read(text, fileName, reading, new ConfigLists(reading, guard));
     }
 
-    static ParseResult read(String text, String fileName, Reading reading, ConfigLists lists) {
+    static ParseResult read(String text, String fileName, ReadContext reading, ConfigLists lists) {
         Mistakes mistakes = reading.mistakes();
         Tree tree;
         try {
@@ -59,7 +59,7 @@ public final class ConfigReader {
         return json ? JsonTree.read(text, mistakes, lists) : YamlTree.read(text, mistakes, lists);
     }
 
-    private static GatewayConfig document(Reading reading, Tree tree, ConfigLists lists) {
+    private static GatewayConfig document(ReadContext reading, Tree tree, ConfigLists lists) {
         MappingReader fields = MappingReader.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
         fields.required("weir", text -> Terms.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {

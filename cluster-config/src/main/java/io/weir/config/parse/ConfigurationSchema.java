@@ -203,7 +203,7 @@ public final class ConfigurationSchema {
         Map<String, Set<String>> known = new HashMap<>();
         Map<String, Set<String>> asked = new HashMap<>();
         Map<String, String> earlier = new HashMap<>();
-        Reading reading = Reading.of(new Mistakes(FILE), new Reading.Observer() {
+        ReadContext reading = ReadContext.of(new Mistakes(FILE), new ReadContext.Observer() {
             @Override
             public void asked(ConfigPath mapping, String field) {
                 asked.computeIfAbsent(mapping.toString(), any -> new LinkedHashSet<>())

@@ -5,7 +5,7 @@ import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.PasswordHash;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -56,7 +56,7 @@ final class ConsumerReader {
     }
 
     /** Registers a reused consumer for the cross-checks, as {@link #read} would. */
-    static void registerReused(Reading reading, Consumer consumer) {
+    static void registerReused(ReadContext reading, Consumer consumer) {
         CrossChecks checks = reading.checks();
         reading.names().declare(NameRegistry.Kind.CONSUMER, consumer.name(), ConfigLocation.NOWHERE);
         consumer.apiKeys().forEach(key -> checks.apiKey(key.sha256(), ConfigLocation.NOWHERE));

@@ -7,7 +7,7 @@ import io.weir.config.model.Credential.Signature;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

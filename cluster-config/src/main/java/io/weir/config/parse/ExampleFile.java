@@ -41,7 +41,7 @@ public final class ExampleFile {
                     "a list of 1 to " + MAX + " examples");
             return;
         }
-        Reading reading = Reading.of(mistakes, Reading.Observer.NONE);
+        ReadContext reading = ReadContext.of(mistakes, ReadContext.Observer.NONE);
         List<MappingReader> places = new ArrayList<>();
         List<Adaptation.Example> examples = new ArrayList<>();
         for (Tree item : list.items()) {

@@ -12,7 +12,7 @@ import io.weir.config.model.Listener.ListenerTls.Mode;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.TlsProfile;
 import io.weir.config.parse.MappingReader.NumberFields;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.UpstreamReader.ProxyProtocolReader;
 import io.weir.config.parse.UpstreamReader.UpstreamTlsReader;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class ListenerReader {
     private ListenerReader() {}
 
     static Listener read(MappingReader fields) {
-        Reading reading = fields.reading();
+        ReadContext reading = fields.reading();
         String name = reading.names().declare(NameRegistry.Kind.LISTENER, fields);
         HostPort address = fields.required(
                 "address", text -> Terms.hostPort(text, 0), "host:port, e.g. 0.0.0.0:8080", new HostPort("", 0));

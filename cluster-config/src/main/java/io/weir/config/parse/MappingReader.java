@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class MappingReader {
     private static final Set<String> SECRETS = Set.of("password", "sha256", "secret", "client-secret");
 
-    private final Reading reading;
+    private final ReadContext reading;
     private final Mapping mapping;
     private final ConfigPath path;
     /** In lookup order. */
@@ -36,14 +36,14 @@ public final class MappingReader {
     private final List<String> reserved = new ArrayList<>();
     private Map<String, String> earlierNames = Map.of();
 
-    private MappingReader(Reading reading, Mapping mapping, ConfigPath path) {
+    private MappingReader(ReadContext reading, Mapping mapping, ConfigPath path) {
         this.reading = reading;
         this.mapping = mapping;
         this.path = path;
     }
 
     /** Anything but a mapping is reported and then treated as an empty mapping. */
-    static MappingReader of(Reading reading, Tree tree, ConfigPath path, String expected) {
+    static MappingReader of(ReadContext reading, Tree tree, ConfigPath path, String expected) {
         if (tree instanceof Mapping mapping) {
             return new MappingReader(reading, mapping, path);
         }
@@ -57,7 +57,7 @@ public final class MappingReader {
 
     private boolean broken;
 
-    Reading reading() {
+    ReadContext reading() {
         return reading;
     }
 

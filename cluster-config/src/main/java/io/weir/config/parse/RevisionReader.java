@@ -43,7 +43,7 @@ public final class RevisionReader {
             return ParseResult.of(last.document());
         }
         last = ParsedText.NONE; // frees its memory
-        Reading reading = Reading.of(fileName);
+        ReadContext reading = ReadContext.of(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start());
         ParseResult result =
                 ConfigReader.read(text, fileName, reading, lists).with(document -> SharedItems.of(live, document));
@@ -54,7 +54,7 @@ public final class RevisionReader {
     /** Empty if a full parse is needed, which also locates any errors. */
     private static Optional<ParsedText> change(ParsedText before, String text, String fileName, GatewayConfig live) {
         ParsedText.Shortened shortened = before.shorten(text);
-        Reading reading = Reading.of(fileName);
+        ReadContext reading = ReadContext.of(fileName);
         ConfigLists lists = new ConfigLists(reading, HeapGuard.start(), before, shortened.runs());
         return ConfigReader.read(shortened.text(), fileName, reading, lists)
                 .document()

@@ -6,7 +6,7 @@ import io.weir.config.model.Route.Match;
 import io.weir.config.model.Route.Rewrite;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.MappingReader.NumberFields;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -54,7 +54,7 @@ final class RouteReader {
     }
 
     /** Registers a reused route for the cross-checks, as {@link #read} would. */
-    static void registerReused(Reading reading, Route route) {
+    static void registerReused(ReadContext reading, Route route) {
         NameRegistry names = reading.names();
         names.declare(NameRegistry.Kind.ROUTE, route.name(), ConfigLocation.NOWHERE);
         route.match().listeners().forEach(name -> names.use(NameRegistry.Kind.LISTENER, name, ConfigLocation.NOWHERE));
@@ -193,7 +193,7 @@ final class RouteReader {
 
         /** {@code to}: one upstream, or several by weight. */
         static Action.Forward forward(MappingReader fields) {
-            Reading reading = fields.reading();
+            ReadContext reading = fields.reading();
             Tree tree = fields.tree("to");
             if (tree instanceof Tree.Scalar scalar) {
                 reading.names().use(NameRegistry.Kind.UPSTREAM, scalar.text(), fields.place("to"));
@@ -215,7 +215,7 @@ final class RouteReader {
             return new Action.Forward(targets);
         }
 
-        private static Action.Target target(Reading reading, Tree item, ConfigPath path, Set<String> seen) {
+        private static Action.Target target(ReadContext reading, Tree item, ConfigPath path, Set<String> seen) {
             MappingReader fields =
                     MappingReader.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
             String upstream = fields.required("upstream", Terms::name, "an upstream's name", "");

@@ -19,7 +19,7 @@ import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.config.model.Upstream.UpstreamTls;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.MappingReader.NumberFields;
-import io.weir.config.parse.Reading.NameRegistry;
+import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.protocol.grpc.GrpcCode;
 import java.time.Duration;
 import java.util.Arrays;
@@ -83,7 +83,7 @@ final class UpstreamReader {
     }
 
     private static List<Endpoint> endpoints(MappingReader fields) {
-        Reading reading = fields.reading();
+        ReadContext reading = fields.reading();
         Set<String> seen = new HashSet<>();
         List<Endpoint> endpoints = fields.items("endpoints", Terms.ADDRESS, (item, path) -> {
             Endpoint endpoint = endpoint(reading, item, path);
@@ -101,7 +101,7 @@ final class UpstreamReader {
         return endpoints;
     }
 
-    private static Endpoint endpoint(Reading reading, Tree item, ConfigPath path) {
+    private static Endpoint endpoint(ReadContext reading, Tree item, ConfigPath path) {
         HostPort none = new HostPort("", 0);
         if (item instanceof Tree.Scalar scalar) {
             Optional<HostPort> address = Terms.hostPort(scalar.text(), 1);

@@ -15,13 +15,13 @@ import java.util.Set;
  *
  * @param observer is notified of field lookups
  */
-record Reading(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observer observer) {
-    static Reading of(String fileName) {
+record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Observer observer) {
+    static ReadContext of(String fileName) {
         return of(new Mistakes(fileName), Observer.NONE);
     }
 
-    static Reading of(Mistakes mistakes, Observer observer) {
-        return new Reading(mistakes, new NameRegistry(mistakes), new CrossChecks(mistakes), observer);
+    static ReadContext of(Mistakes mistakes, Observer observer) {
+        return new ReadContext(mistakes, new NameRegistry(mistakes), new CrossChecks(mistakes), observer);
     }
 
     interface Observer {
