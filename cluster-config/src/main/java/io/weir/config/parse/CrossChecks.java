@@ -52,13 +52,13 @@ final class CrossChecks {
     private final Map<String, ConfigLocation> credentials = new HashMap<>();
     private final Map<Integer, List<Listener>> byPort = new HashMap<>();
     private final List<Routable> routables = new ArrayList<>();
-    private final RouteTies ties;
+    private final AmbiguousRoutes ties;
     private final TcpChecks tcp;
     private boolean clientCertificatesRequested;
 
     CrossChecks(Mistakes mistakes) {
         this.mistakes = mistakes;
-        this.ties = new RouteTies(mistakes);
+        this.ties = new AmbiguousRoutes(mistakes);
         this.tcp = new TcpChecks(mistakes);
     }
 

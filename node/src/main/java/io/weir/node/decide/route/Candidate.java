@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A route's conditions other than host and path. Sorted most specific first: by header and query conditions, then
- * methods, then listeners (matching {@code RouteTies} in configuration validation). Immutable.
+ * methods, then listeners (matching {@code AmbiguousRoutes} in configuration validation). Immutable.
  */
 final class Candidate implements Choice, Comparable<Candidate> {
     private static final String[] NO_TEXTS = {};

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Routes are grouped by these properties and then by required header and query values, so that ten thousand routes
  * on one path need no pairwise comparison.
  */
-final class RouteTies {
+final class AmbiguousRoutes {
     private record Claim(String name, Match match, ConfigLocation place) {}
 
     private record Group(String host, String path, int fields, boolean methods, boolean listeners) {}
@@ -33,7 +33,7 @@ final class RouteTies {
     private final List<Route> untied = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
-    RouteTies(Mistakes mistakes) {
+    AmbiguousRoutes(Mistakes mistakes) {
         this.mistakes = mistakes;
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RouteTiesTest {
+class AmbiguousRoutesTest {
     @ParameterizedTest(name = "{0} and {1}: {3}")
     @CsvSource(
             delimiter = '|',
