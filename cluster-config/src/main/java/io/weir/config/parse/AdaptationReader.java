@@ -36,7 +36,7 @@ final class AdaptationReader {
     static Adaptation read(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
         int before = mistakes.count();
-        String from = fields.required("from", Terms::name, "the name of another version of this api", "");
+        String from = fields.required("from", ValueParsers::name, "the name of another version of this api", "");
         int most = (int) NumberFields.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
         boolean file = fields.tree("examples") instanceof Tree.Scalar;
         List<AdaptationRule> request = rules(fields, "request", Side.REQUEST);
@@ -51,7 +51,7 @@ final class AdaptationReader {
                         ? List.of()
                         : fields.items("examples", EXAMPLES, (item, at) -> example(fields.reading(), item, at, places)),
                 file
-                        ? fields.value("examples", Terms::fileReference, "file:PATH, or a list of examples")
+                        ? fields.value("examples", ValueParsers::fileReference, "file:PATH, or a list of examples")
                         : Optional.empty());
         if (places.size() > MAX_EXAMPLES) {
             fields.mistake("examples", "has " + places.size() + " examples", "at most " + MAX_EXAMPLES);
@@ -91,7 +91,8 @@ final class AdaptationReader {
         if (request && fields.has("status")) {
             fields.mistake("status", "does not apply to requests", "status only with response");
         }
-        String method = fields.value("method", Terms::method, Terms.METHOD).orElse(request ? POST : GET);
+        String method = fields.value("method", ValueParsers::method, ValueParsers.METHOD)
+                .orElse(request ? POST : GET);
         String path =
                 fields.value("path", PathPattern::literal, PathPattern.LITERAL).orElse(ROOT);
         int status = NumberFields.integer(fields, "status", 200, 200, 599);

@@ -95,7 +95,7 @@ final class AdaptationRuleReader {
     private AdaptationRule.When when() {
         return fields.child("when", WHEN)
                 .map(when -> {
-                    List<String> methods = when.oneOrMore("methods", Terms.METHOD, Terms::method);
+                    List<String> methods = when.oneOrMore("methods", ValueParsers.METHOD, ValueParsers::method);
                     Optional<String> path = when.value("path", AdaptationRuleReader::pattern, PathPattern.EXPECTED);
                     if (when.isEmpty() || when.isEmptyList("methods")) {
                         fields.mistake("when", "has no condition", WHEN);
@@ -146,7 +146,7 @@ final class AdaptationRuleReader {
     private AdaptationRule compute(MappingReader of) {
         ValuePlace at = at(of);
         String expected = "text with locations in braces, e.g. \"{/first} {/last}\"";
-        String template = of.required("value", Terms::any, expected, "");
+        String template = of.required("value", ValueParsers::any, expected, "");
         if (!RulePlaces.isTemplate(template)) {
             of.mistake("value", "is not a template", expected);
         }
@@ -242,7 +242,7 @@ final class AdaptationRuleReader {
     }
 
     private static Optional<Integer> statusOf(String text) {
-        return Terms.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
+        return ValueParsers.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
     }
 
     private ValuePlace at(MappingReader of) {
@@ -264,7 +264,7 @@ final class AdaptationRuleReader {
             case BODY -> {}
             case HEADER -> {
                 String name = place.name().toLowerCase(Locale.ROOT);
-                if (!Terms.mayEdit(name) || MANAGED_HEADERS.contains(name)) {
+                if (!ValueParsers.mayEdit(name) || MANAGED_HEADERS.contains(name)) {
                     of.mistake(field, place + " cannot be used in rules", "another header");
                 }
             }
@@ -294,6 +294,6 @@ final class AdaptationRuleReader {
     }
 
     private static Optional<Form> form(String text) {
-        return Terms.oneOf(Form.values(), EnumNames::of, text).filter(form -> form != Form.AS_IS);
+        return ValueParsers.oneOf(Form.values(), EnumNames::of, text).filter(form -> form != Form.AS_IS);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** Reads the policy {@code address}. */
 final class AddressPolicyReader {
-    private static final String NETWORKS = Terms.NETWORK + ", or file:PATH of a list of them";
+    private static final String NETWORKS = ValueParsers.NETWORK + ", or file:PATH of a list of them";
 
     private AddressPolicyReader() {}
 
@@ -27,6 +27,6 @@ final class AddressPolicyReader {
 
     private static Optional<String> networks(String text) {
         boolean file = text.startsWith("file:");
-        return file ? Terms.secretRef(text).map(Object::toString) : Terms.network(text);
+        return file ? ValueParsers.secretRef(text).map(Object::toString) : ValueParsers.network(text);
     }
 }

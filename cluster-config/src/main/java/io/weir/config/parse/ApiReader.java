@@ -50,11 +50,11 @@ final class ApiReader {
 
     private static Optional<Api.Versioning> by(String text) {
         if (text.startsWith("header:")) {
-            return Terms.headerName(text.substring("header:".length()))
+            return ValueParsers.headerName(text.substring("header:".length()))
                     .map(name -> new Api.Versioning(Api.By.HEADER, name));
         }
         if (text.startsWith("query:")) {
-            return Terms.queryName(text.substring("query:".length()))
+            return ValueParsers.queryName(text.substring("query:".length()))
                     .map(name -> new Api.Versioning(Api.By.QUERY, name));
         }
         return switch (text) {
@@ -90,7 +90,7 @@ final class ApiReader {
             Api.Versioning versioning,
             Set<String> seen,
             Map<String, ConfigLocation> adapted) {
-        String name = fields.required("name", Terms::name, Terms.NAME, "");
+        String name = fields.required("name", ValueParsers::name, ValueParsers.NAME, "");
         if (!name.isEmpty() && !seen.add(name)) {
             fields.mistake("name", "there is another version \"" + name + "\"", "each version once");
         }
@@ -104,9 +104,10 @@ final class ApiReader {
             AdaptedVersions.refuse(fields, "to");
             AdaptedVersions.refuse(fields.renamed("rewrite", "path-rewrite"), "path-rewrite");
         }
-        boolean isDefault = fields.value("default", Terms::bool, Terms.TRUTH).orElse(false);
-        Optional<LocalDate> deprecated = fields.value("deprecated", Terms::date, Terms.DATE);
-        Optional<LocalDate> sunset = fields.value("sunset", Terms::date, Terms.DATE);
+        boolean isDefault =
+                fields.value("default", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
+        Optional<LocalDate> deprecated = fields.value("deprecated", ValueParsers::date, ValueParsers.DATE);
+        Optional<LocalDate> sunset = fields.value("sunset", ValueParsers::date, ValueParsers.DATE);
         if (deprecated.isPresent() && sunset.isPresent() && sunset.get().isBefore(deprecated.get())) {
             fields.mistake("sunset", "is before deprecated", "a date that is not earlier (RFC 8594)");
         }

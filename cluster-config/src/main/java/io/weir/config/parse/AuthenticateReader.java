@@ -23,8 +23,8 @@ final class AuthenticateReader {
     private AuthenticateReader() {}
 
     static Policy.Authenticate read(String name, MappingReader fields) {
-        boolean forward =
-                fields.value("forward-credentials", Terms::bool, Terms.TRUTH).orElse(false);
+        boolean forward = fields.value("forward-credentials", ValueParsers::bool, ValueParsers.TRUTH)
+                .orElse(false);
         Requirement requirement = branch(fields, 1).orElseGet(Requirement::anyOf);
         if (fields.has("any-of") == fields.has("all-of")) {
             fields.mistakes().add(fields.place(), "needs one of any-of and all-of", "exactly one");
@@ -40,9 +40,9 @@ final class AuthenticateReader {
         Map<String, IdentityTemplate> templates = new LinkedHashMap<>();
         Mistakes mistakes = fields.mistakes();
         fields.pairs("forward", "a mapping such as { X-User: \"{claim.email}\" }", (name, text, place) -> {
-            Optional<IdentityTemplate> template = Terms.headerValue(text).flatMap(IdentityTemplate::parse);
+            Optional<IdentityTemplate> template = ValueParsers.headerValue(text).flatMap(IdentityTemplate::parse);
             if (HeaderEditTarget.addableHeader(name).isEmpty()) {
-                mistakes.add(place, "cannot be forwarded", Terms.FIELD);
+                mistakes.add(place, "cannot be forwarded", ValueParsers.FIELD);
             } else if (template.isEmpty()) {
                 mistakes.add(place, "is not a template", TEMPLATE);
             } else {
@@ -140,7 +140,7 @@ final class AuthenticateReader {
         private static FailedLoginLimit terms(MappingReader fields) {
             int failures = fields.value(
                             "failures",
-                            text -> Terms.integer(text, 1, MAX_FAILURES),
+                            text -> ValueParsers.integer(text, 1, MAX_FAILURES),
                             "a whole number from 1 to " + MAX_FAILURES)
                     .orElse(FailedLoginLimit.DEFAULT.failures());
             Duration per = fields.value("per", FailureLimitReader::per, "a duration from 1s to 24h")

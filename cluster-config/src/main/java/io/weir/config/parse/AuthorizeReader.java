@@ -79,10 +79,12 @@ final class AuthorizeReader {
                 .or(() -> fields.value("authenticated", AuthorizeReader::isTrue, "true")
                         .map(always -> new AccessRule.Authenticated()))
                 .or(() -> fields.value("group", AuthorizeReader::text, TEXT).map(AccessRule.Group::new))
-                .or(() -> fields.value("scope", Terms::scope, Terms.SCOPE).map(AccessRule.Scope::new))
+                .or(() -> fields.value("scope", ValueParsers::scope, ValueParsers.SCOPE)
+                        .map(AccessRule.Scope::new))
                 .or(() -> fields.child("claim", "{ name: dept, value: sales }").map(AuthorizeReader::claim))
                 .or(() -> fields.value("consumer", AuthorizeReader::text, TEXT).map(AccessRule.ConsumerNamed::new))
-                .or(() -> fields.value("plan", Terms::name, Terms.NAME).map(AccessRule.Plan::new))
+                .or(() -> fields.value("plan", ValueParsers::name, ValueParsers.NAME)
+                        .map(AccessRule.Plan::new))
                 .or(() -> methods(fields))
                 .or(() -> fields.child("certificate", "{ san: \"*.example.com\" }")
                         .map(AuthorizeReader::certificate))
@@ -99,7 +101,7 @@ final class AuthorizeReader {
     }
 
     private static Optional<Boolean> isTrue(String text) {
-        return Terms.bool(text).filter(always -> always);
+        return ValueParsers.bool(text).filter(always -> always);
     }
 
     private static Optional<String> text(String text) {
@@ -115,7 +117,7 @@ final class AuthorizeReader {
     }
 
     private static Optional<AccessRule> methods(MappingReader fields) {
-        List<String> methods = fields.oneOrMore("method", Terms.METHOD, Terms::method);
+        List<String> methods = fields.oneOrMore("method", ValueParsers.METHOD, ValueParsers::method);
         if (fields.isEmptyList("method")) {
             fields.mistake("method", "is empty", "at least one method");
         }
@@ -135,7 +137,7 @@ final class AuthorizeReader {
     }
 
     private static Optional<AccessRule> groups(MappingReader fields) {
-        List<String> groups = fields.words("groups", "a group's name", Terms::name);
+        List<String> groups = fields.words("groups", "a group's name", ValueParsers::name);
         if (!fields.has("groups")) {
             return Optional.empty();
         }

@@ -35,7 +35,7 @@ final class CertificateReader {
     }
 
     private static Certificate.Source uploaded(MappingReader fields) {
-        if (!fields.value("uploaded", Terms::bool, Terms.TRUTH).orElse(true)) {
+        if (!fields.value("uploaded", ValueParsers::bool, ValueParsers.TRUTH).orElse(true)) {
             fields.mistake("uploaded", "is false", "true, or chain and key instead");
         }
         return new Certificate.Source.Uploaded();
@@ -43,9 +43,9 @@ final class CertificateReader {
 
     private static Certificate.Source pem(MappingReader fields) {
         return new Certificate.Source.Pem(
-                fields.required("chain", Terms::secretRef, Terms.SECRET, NOWHERE),
-                fields.required("key", Terms::secretRef, Terms.SECRET, NOWHERE),
-                fields.value("ocsp", Terms::secretRef, Terms.SECRET));
+                fields.required("chain", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
+                fields.required("key", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
+                fields.value("ocsp", ValueParsers::secretRef, ValueParsers.SECRET));
     }
 
     /** Reads {@code acme} of a certificate. */
@@ -67,7 +67,7 @@ final class CertificateReader {
                     fields.value("challenge", AcmeReader::challenge, "http-01 or tls-alpn-01")
                             .orElse(Challenge.HTTP_01),
                     fields.value("key", AcmeReader::key, "ec or rsa").orElse(AcmeKey.EC),
-                    fields.value("trust", Terms::secretRef, Terms.SECRET),
+                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
                     fields.child("external-account", "key-id and secret").map(AcmeReader::account));
             fields.end();
             return acme;
@@ -94,8 +94,8 @@ final class CertificateReader {
 
         /** Wildcards need other challenge types, and most CAs do not issue for IP addresses. */
         private static Optional<String> host(String text) {
-            return Terms.hostPattern(text)
-                    .filter(host -> !host.startsWith("*") && !host.startsWith("[") && !Terms.isV4(host));
+            return ValueParsers.hostPattern(text)
+                    .filter(host -> !host.startsWith("*") && !host.startsWith("[") && !ValueParsers.isV4(host));
         }
 
         private static Optional<String> contact(String text) {
@@ -103,18 +103,21 @@ final class CertificateReader {
         }
 
         private static Optional<Challenge> challenge(String text) {
-            return Terms.oneOf(Challenge.values(), Challenge::word, text);
+            return ValueParsers.oneOf(Challenge.values(), Challenge::word, text);
         }
 
         private static Optional<AcmeKey> key(String text) {
-            return Terms.oneOf(AcmeKey.values(), AcmeKey::word, text.toLowerCase(Locale.ROOT));
+            return ValueParsers.oneOf(AcmeKey.values(), AcmeKey::word, text.toLowerCase(Locale.ROOT));
         }
 
         private static ExternalAccount account(MappingReader fields) {
             ExternalAccount account = new ExternalAccount(
-                    fields.required("key-id", Terms::nonEmptyHeaderValue, KEY_ID, "?"),
+                    fields.required("key-id", ValueParsers::nonEmptyHeaderValue, KEY_ID, "?"),
                     fields.required(
-                            "secret", Terms::secretRef, Terms.SECRET, new SecretRef(SecretRef.Kind.FILE, "nowhere")));
+                            "secret",
+                            ValueParsers::secretRef,
+                            ValueParsers.SECRET,
+                            new SecretRef(SecretRef.Kind.FILE, "nowhere")));
             fields.end();
             return account;
         }

@@ -61,7 +61,7 @@ public final class ConfigReader {
 
     private static GatewayConfig document(ReadContext reading, Tree tree, ConfigLists lists) {
         MappingReader fields = MappingReader.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
-        fields.required("weir", text -> Terms.integer(text, 1, 1), VERSION, 1);
+        fields.required("weir", text -> ValueParsers.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {
             list.take(item, path); // not streamed, because the list is an alias
             return list;

@@ -37,8 +37,8 @@ final class ConsumerReader {
 
     static Consumer read(MappingReader fields) {
         String name = fields.reading().names().declare(NameRegistry.Kind.CONSUMER, fields);
-        List<String> groups = fields.words("groups", "a group's name", Terms::name);
-        Optional<String> plan = fields.value("plan", Terms::name, Terms.NAME);
+        List<String> groups = fields.words("groups", "a group's name", ValueParsers::name);
+        Optional<String> plan = fields.value("plan", ValueParsers::name, ValueParsers.NAME);
         List<Consumer.ApiKey> keys = fields.items("api-keys", "{ sha256: HEX }", (item, path) -> {
             return key(
                     MappingReader.of(fields.reading(), item, path, "{ sha256: HEX }; the key itself is never stored"));
@@ -46,7 +46,7 @@ final class ConsumerReader {
         Optional<Consumer.Basic> basic =
                 fields.child("basic", "{ password: HASH }").map(child -> basic(child, name));
         List<Consumer.TokenSubject> tokens = TokenSubjectReader.read(fields);
-        List<String> certificates = fields.words("certificates", CERTIFICATE, Terms::headerValue);
+        List<String> certificates = fields.words("certificates", CERTIFICATE, ValueParsers::headerValue);
         for (String certificate : certificates) {
             fields.reading().checks().unique(CERTIFICATE_NAME, certificate, fields.place("certificates"));
         }
@@ -70,11 +70,11 @@ final class ConsumerReader {
     }
 
     private static Consumer.ApiKey key(MappingReader fields) {
-        String hash = fields.required("sha256", Terms::sha256, HASH, "");
-        Optional<String> name = fields.value("name", Terms::name, Terms.NAME);
-        Optional<Instant> notBefore = fields.value("not-before", Terms::instant, Terms.INSTANT);
-        Optional<Instant> expires = fields.value("expires", Terms::instant, Terms.INSTANT);
-        List<String> scopes = RouteReader.distinct(fields, "scopes", Terms.SCOPE, Terms::scope);
+        String hash = fields.required("sha256", ValueParsers::sha256, HASH, "");
+        Optional<String> name = fields.value("name", ValueParsers::name, ValueParsers.NAME);
+        Optional<Instant> notBefore = fields.value("not-before", ValueParsers::instant, ValueParsers.INSTANT);
+        Optional<Instant> expires = fields.value("expires", ValueParsers::instant, ValueParsers.INSTANT);
+        List<String> scopes = RouteReader.distinct(fields, "scopes", ValueParsers.SCOPE, ValueParsers::scope);
         fields.end();
         if (!hash.isEmpty()) {
             fields.reading().checks().apiKey(hash, fields.place("sha256"));
@@ -114,9 +114,15 @@ final class ConsumerReader {
                 MappingReader subject = MappingReader.of(fields.reading(), item, path, EXPECTED);
                 Consumer.TokenSubject read = new Consumer.TokenSubject(
                         subject.required(
-                                "issuer", Terms::nonEmptyHeaderValue, "the issuer, exactly as in the tokens", ""),
+                                "issuer",
+                                ValueParsers::nonEmptyHeaderValue,
+                                "the issuer, exactly as in the tokens",
+                                ""),
                         subject.required(
-                                "subject", Terms::nonEmptyHeaderValue, "the subject of this consumer's tokens", ""));
+                                "subject",
+                                ValueParsers::nonEmptyHeaderValue,
+                                "the subject of this consumer's tokens",
+                                ""));
                 subject.end();
                 note(fields.reading().checks(), read, subject.place());
                 return read;
@@ -162,18 +168,18 @@ final class ConsumerReader {
             String id = fields.required("id", SignatureReader::quotable, ID, "");
             SignatureAlgorithm algorithm =
                     fields.required("algorithm", SignatureAlgorithm::of, ALGORITHM, SignatureAlgorithm.ED25519);
-            Optional<SecretRef> shared = fields.value("secret", Terms::secretRef, Terms.SECRET);
-            Optional<SecretRef> published = fields.value("public-key", Terms::secretRef, Terms.SECRET);
+            Optional<SecretRef> shared = fields.value("secret", ValueParsers::secretRef, ValueParsers.SECRET);
+            Optional<SecretRef> published = fields.value("public-key", ValueParsers::secretRef, ValueParsers.SECRET);
             String wanted = algorithm.isShared() ? "secret" : "public-key";
             String other = algorithm.isShared() ? "public-key" : "secret";
             if (fields.has(other)) {
                 fields.mistake(other, "does not apply to " + algorithm.word(), wanted);
             } else if (!fields.has(wanted)) {
-                fields.missing(wanted, Terms.SECRET);
+                fields.missing(wanted, ValueParsers.SECRET);
             }
-            Optional<Instant> notBefore = fields.value("not-before", Terms::instant, Terms.INSTANT);
-            Optional<Instant> expires = fields.value("expires", Terms::instant, Terms.INSTANT);
-            List<String> scopes = RouteReader.distinct(fields, "scopes", Terms.SCOPE, Terms::scope);
+            Optional<Instant> notBefore = fields.value("not-before", ValueParsers::instant, ValueParsers.INSTANT);
+            Optional<Instant> expires = fields.value("expires", ValueParsers::instant, ValueParsers.INSTANT);
+            List<String> scopes = RouteReader.distinct(fields, "scopes", ValueParsers.SCOPE, ValueParsers::scope);
             fields.end();
             ConsumerReader.checkOrder(fields, notBefore, expires);
             return new SignatureKey(

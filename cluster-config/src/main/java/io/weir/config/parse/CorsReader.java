@@ -25,9 +25,9 @@ final class CorsReader {
         Cors cors = new Cors(
                 name,
                 list(fields, "origins", ORIGINS, CorsReader::origin, List.of()),
-                list(fields, "methods", Terms.METHOD + "; or * alone", Terms::method, Cors.METHODS),
-                list(fields, "headers", Terms.FIELD + "; or * alone", Terms::headerName, List.of()),
-                list(fields, "expose", Terms.FIELD + "; or * alone", Terms::headerName, List.of()),
+                list(fields, "methods", ValueParsers.METHOD + "; or * alone", ValueParsers::method, Cors.METHODS),
+                list(fields, "headers", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
+                list(fields, "expose", ValueParsers.FIELD + "; or * alone", ValueParsers::headerName, List.of()),
                 maxAge(fields),
                 truth(fields, "credentials"),
                 truth(fields, "private-network"));
@@ -73,7 +73,7 @@ final class CorsReader {
     }
 
     private static boolean truth(MappingReader fields, String field) {
-        return fields.value(field, Terms::bool, Terms.TRUTH).orElse(false);
+        return fields.value(field, ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
     }
 
     /** Rejects settings that would let any site act as its visitor, or that browsers would misinterpret. */
@@ -111,7 +111,9 @@ final class CorsReader {
         static Optional<String> pattern(String text) {
             String origin = text.toLowerCase(Locale.ROOT);
             Matcher matcher = FORM.matcher(origin);
-            if (!matcher.matches() || Terms.hostPattern(matcher.group(2)).isEmpty() || isTooWide(matcher.group(2))) {
+            if (!matcher.matches()
+                    || ValueParsers.hostPattern(matcher.group(2)).isEmpty()
+                    || isTooWide(matcher.group(2))) {
                 return Optional.empty();
             }
             String port = matcher.group(3);
@@ -130,7 +132,7 @@ final class CorsReader {
                     scheme.equals("https") && port.equals("443") || scheme.equals("http") && port.equals("80");
             return !byDefault
                     && !port.startsWith("0")
-                    && Terms.integer(port, 1, 65_535).isPresent();
+                    && ValueParsers.integer(port, 1, 65_535).isPresent();
         }
     }
 }

@@ -70,23 +70,24 @@ final class CredentialReader {
     }
 
     private static Optional<Credential.By> by(String text) {
-        return Terms.oneOf(Credential.By.values(), EnumNames::of, text);
+        return ValueParsers.oneOf(Credential.By.values(), EnumNames::of, text);
     }
 
     private static Optional<Credential> basic(MappingReader fields) {
         String realm = fields.value("realm", CredentialReader::realm, "printable ASCII text without \" and \\")
                 .orElse(Credential.Basic.REALM);
-        Optional<String> users = fields.value("users", Terms::fileReference, "file:PATH of a file of htpasswd -B");
+        Optional<String> users =
+                fields.value("users", ValueParsers::fileReference, "file:PATH of a file of htpasswd -B");
         fields.end();
         return Optional.of(new Credential.Basic(realm, users));
     }
 
     private static Optional<String> realm(String text) {
-        return Terms.headerValue(text).filter(realm -> realm.indexOf('"') < 0 && realm.indexOf('\\') < 0);
+        return ValueParsers.headerValue(text).filter(realm -> realm.indexOf('"') < 0 && realm.indexOf('\\') < 0);
     }
 
     private static Optional<Credential> anonymous(MappingReader fields) {
-        Optional<String> consumer = fields.value("consumer", Terms::name, Terms.NAME);
+        Optional<String> consumer = fields.value("consumer", ValueParsers::name, ValueParsers.NAME);
         consumer.ifPresent(
                 name -> fields.reading().names().use(NameRegistry.Kind.CONSUMER, name, fields.place("consumer")));
         fields.end();
@@ -100,13 +101,13 @@ final class CredentialReader {
         static Optional<Credential> read(MappingReader fields) {
             List<Credential> places = new ArrayList<>();
             Optional<String> scheme =
-                    fields.value("scheme", Terms::headerName, "a word that precedes the key, e.g. Token");
-            fields.value("header", Terms::headerName, Terms.FIELD)
+                    fields.value("scheme", ValueParsers::headerName, "a word that precedes the key, e.g. Token");
+            fields.value("header", ValueParsers::headerName, ValueParsers.FIELD)
                     .ifPresent(name -> places.add(new Credential.ApiKey(Credential.Place.HEADER, name, scheme)));
-            fields.value("query", Terms::queryName, "a query parameter's name")
+            fields.value("query", ValueParsers::queryName, "a query parameter's name")
                     .ifPresent(
                             name -> places.add(new Credential.ApiKey(Credential.Place.QUERY, name, Optional.empty())));
-            fields.value("cookie", Terms::headerName, "a cookie's name")
+            fields.value("cookie", ValueParsers::headerName, "a cookie's name")
                     .ifPresent(
                             name -> places.add(new Credential.ApiKey(Credential.Place.COOKIE, name, Optional.empty())));
             fields.end();
@@ -168,18 +169,18 @@ final class CredentialReader {
                     fields.required("url", WebAddresses::any, WebAddresses.ANY, NOWHERE),
                     fields.has("copy-request-headers") ? asked : REQUEST_FIELDS,
                     fields.words("copy-response-headers", FIELDS, HeaderEditTarget::addableHeader),
-                    fields.value("consumer-header", ForwardAuthReader::field, Terms.FIELD),
+                    fields.value("consumer-header", ForwardAuthReader::field, ValueParsers.FIELD),
                     fields.value("timeout", IntrospectionReader::timeout, IntrospectionReader.TIMEOUTS)
                             .orElse(TIMEOUT),
                     fields.value("when-down", ForwardAuthReader::admits, "deny or allow")
                             .orElse(false),
-                    fields.value("trust", Terms::secretRef, Terms.SECRET));
+                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
             fields.reserved("cache").end();
             return Optional.of(read);
         }
 
         private static Optional<String> field(String text) {
-            return Terms.headerName(text).filter(Terms::mayEdit);
+            return ValueParsers.headerName(text).filter(ValueParsers::mayEdit);
         }
 
         private static Optional<Boolean> admits(String text) {
@@ -211,16 +212,19 @@ final class CredentialReader {
             Credential read = new Credential.Introspection(
                     fields.required("endpoint", WebAddresses::secure, WebAddresses.SECURE, NOWHERE),
                     fields.required(
-                            "client-id", Terms::nonEmptyHeaderValue, "the gateway's client id at the provider", ""),
-                    fields.required("client-secret", Terms::secretRef, Terms.SECRET, NOTHING),
-                    fields.value("issuer", Terms::nonEmptyHeaderValue, "the issuer exactly as in its responses"),
-                    fields.oneOrMore("audience", JwtReader.AUDIENCE, Terms::nonEmptyHeaderValue),
+                            "client-id",
+                            ValueParsers::nonEmptyHeaderValue,
+                            "the gateway's client id at the provider",
+                            ""),
+                    fields.required("client-secret", ValueParsers::secretRef, ValueParsers.SECRET, NOTHING),
+                    fields.value("issuer", ValueParsers::nonEmptyHeaderValue, "the issuer exactly as in its responses"),
+                    fields.oneOrMore("audience", JwtReader.AUDIENCE, ValueParsers::nonEmptyHeaderValue),
                     JwtReader.requiredClaims(fields),
                     fields.value("cache", IntrospectionReader::cache, "a duration of at most 1h")
                             .orElse(CACHE),
                     fields.value("timeout", IntrospectionReader::timeout, TIMEOUTS)
                             .orElse(TIMEOUT),
-                    fields.value("trust", Terms::secretRef, Terms.SECRET),
+                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
                     fields.child("from", JwtReader.FROM).flatMap(JwtReader::place),
                     JwtReader.mapping(fields));
             fields.end();

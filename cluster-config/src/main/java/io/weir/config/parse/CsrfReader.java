@@ -11,7 +11,7 @@ final class CsrfReader {
         Csrf csrf = new Csrf(
                 name,
                 fields.oneOrMore("origins", Origins.ORIGIN, Origins::pattern),
-                fields.value("require", Terms::bool, Terms.TRUTH).orElse(false));
+                fields.value("require", ValueParsers::bool, ValueParsers.TRUTH).orElse(false));
         fields.end();
         return csrf;
     }

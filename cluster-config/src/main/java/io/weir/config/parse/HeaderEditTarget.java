@@ -19,12 +19,12 @@ public enum HeaderEditTarget {
     /** The upstream response, before the gateway adds its own headers. */
     BACKENDS_ANSWER;
 
-    static final String NAME = Terms.FIELD + " that may be edited";
+    static final String NAME = ValueParsers.FIELD + " that may be edited";
     private static final Set<String> OF_THE_CLIENT = Set.of("x-forwarded-for", "x-forwarded-proto", "x-forwarded-host");
 
     /** Accepts header names that policies may add to upstream requests. */
     public static Optional<String> addableHeader(String text) {
-        return Terms.headerName(text).filter(name -> REQUEST.refusal(EditKind.ADD, name.toLowerCase(Locale.ROOT))
+        return ValueParsers.headerName(text).filter(name -> REQUEST.refusal(EditKind.ADD, name.toLowerCase(Locale.ROOT))
                 .isEmpty());
     }
 
@@ -47,7 +47,7 @@ public enum HeaderEditTarget {
     }
 
     private Optional<Refusal> refusal(EditKind how, String name) {
-        if (!Terms.mayEdit(name)) {
+        if (!ValueParsers.mayEdit(name)) {
             String message = "is a hop-by-hop or framing header; it cannot be edited";
             return refused(
                     message, this == REQUEST && name.equals("host") ? "X-Forwarded-Host, or another header" : "");
@@ -89,7 +89,7 @@ public enum HeaderEditTarget {
         fields.items("remove", NAME, (item, at) -> {
             ConfigLocation place = new ConfigLocation(item.at(), at);
             Optional<String> name = item instanceof Scalar scalar && !scalar.absent()
-                    ? Terms.headerName(scalar.text())
+                    ? ValueParsers.headerName(scalar.text())
                     : Optional.empty();
             if (name.isEmpty()) {
                 mistakes.add(place, "is " + item.kind(), NAME);

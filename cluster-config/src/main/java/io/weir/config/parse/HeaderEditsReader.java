@@ -44,10 +44,10 @@ final class HeaderEditsReader {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> spelled = new LinkedHashMap<>();
         fields.pairs(field, "a mapping of header names to values", (name, value, place) -> {
-            if (Terms.headerName(name).isEmpty()) {
-                mistakes.add(place, "is not a header name", Terms.FIELD);
-            } else if (Terms.headerValue(value).isEmpty()) {
-                mistakes.add(place, "has an invalid header value", Terms.VALUE);
+            if (ValueParsers.headerName(name).isEmpty()) {
+                mistakes.add(place, "is not a header name", ValueParsers.FIELD);
+            } else if (ValueParsers.headerValue(value).isEmpty()) {
+                mistakes.add(place, "has an invalid header value", ValueParsers.VALUE);
             } else if (spelled.putIfAbsent(name.toLowerCase(Locale.ROOT), name) != null) {
                 mistakes.add(place, "appears twice (header names ignore case)", "each header once");
             } else if (head.allows(how, name, mistakes, place)) {

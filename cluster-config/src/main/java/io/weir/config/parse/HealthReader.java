@@ -40,13 +40,14 @@ final class HealthReader {
     }
 
     private static Health.Active active(MappingReader fields) {
-        boolean tcp = fields.value("tcp", Terms::bool, Terms.TRUTH).orElse(false);
+        boolean tcp =
+                fields.value("tcp", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
         Optional<String> service = GrpcProbeReader.read(fields);
         if ((tcp ? 1 : 0) + (fields.has("path") ? 1 : 0) + (service.isPresent() ? 1 : 0) != 1) {
             fields.mistakes().add(fields.place(), "needs one of path, grpc and tcp: true", "exactly one");
         }
         Optional<String> path = fields.value("path", HealthReader::probePath, "a path, e.g. /healthz");
-        Optional<String> host = fields.value("host", Terms::hostPattern, "a host, e.g. orders.example.com");
+        Optional<String> host = fields.value("host", ValueParsers::hostPattern, "a host, e.g. orders.example.com");
         Range range = fields.value("status", HealthReader::range, STATUS).orElse(new Range(STATUS_FROM, STATUS_TO));
         for (String field : new String[] {"host", "status"}) {
             if (tcp && fields.has(field)) {
@@ -88,8 +89,8 @@ final class HealthReader {
 
     private static Optional<Range> range(String text) {
         int dash = text.indexOf('-');
-        Optional<Integer> from = Terms.integer(dash < 0 ? text : text.substring(0, dash), 100, 599);
-        Optional<Integer> to = Terms.integer(text.substring(dash + 1), 100, 599);
+        Optional<Integer> from = ValueParsers.integer(dash < 0 ? text : text.substring(0, dash), 100, 599);
+        Optional<Integer> to = ValueParsers.integer(text.substring(dash + 1), 100, 599);
         return from.isPresent() && to.isPresent() && from.get() <= to.get()
                 ? Optional.of(new Range(from.get(), to.get()))
                 : Optional.empty();

@@ -29,13 +29,13 @@ final class HttpsPolicyReader {
     }
 
     private static boolean truth(MappingReader fields, String field) {
-        return fields.value(field, Terms::bool, Terms.TRUTH).orElse(false);
+        return fields.value(field, ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
     }
 
     static HttpsPolicy.Redirect redirect(String name, MappingReader fields) {
         int status = fields.value(
                         "status",
-                        text -> Terms.integer(text, 300, 399).filter(STATUSES::contains),
+                        text -> ValueParsers.integer(text, 300, 399).filter(STATUSES::contains),
                         "301, 302, 307 or 308")
                 .orElse(STATUS);
         HttpsPolicy.Redirect redirect =

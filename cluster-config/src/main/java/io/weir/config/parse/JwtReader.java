@@ -30,18 +30,18 @@ final class JwtReader {
     private JwtReader() {}
 
     static Optional<Credential> read(MappingReader fields) {
-        String issuer = fields.required("issuer", Terms::nonEmptyHeaderValue, ISSUER, "");
+        String issuer = fields.required("issuer", ValueParsers::nonEmptyHeaderValue, ISSUER, "");
         TokenKeys keys = keys(fields, issuer);
         Credential.Jwt jwt = new Credential.Jwt(
                 issuer,
-                fields.oneOrMore("audience", AUDIENCE, Terms::nonEmptyHeaderValue),
+                fields.oneOrMore("audience", AUDIENCE, ValueParsers::nonEmptyHeaderValue),
                 keys,
                 algorithms(fields, keys),
                 fields.value("leeway", JwtReader::leeway, "a duration of at most 5m")
                         .orElse(LEEWAY),
                 requiredClaims(fields),
                 fields.value("max-age", JwtReader::maxAge, "a duration from 1s"),
-                fields.value("typ", Terms::mediaWord, "a type such as at+jwt"),
+                fields.value("typ", ValueParsers::mediaWord, "a type such as at+jwt"),
                 fields.child("from", FROM).flatMap(JwtReader::place),
                 mapping(fields));
         fields.end();
@@ -50,10 +50,10 @@ final class JwtReader {
 
     private static TokenKeys keys(MappingReader fields, String issuer) {
         Optional<URI> document = fields.value("discovery", WebAddresses::secure, WebAddresses.SECURE);
-        Optional<SecretRef> trust = fields.value("trust", Terms::secretRef, Terms.SECRET);
+        Optional<SecretRef> trust = fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET);
         Optional<TokenKeys> listed = fields.value("jwks", text -> published(text, trust), KEYS);
-        Optional<TokenKeys> secret =
-                fields.value("secret", Terms::secretRef, Terms.SECRET).map(TokenKeys.Shared::new);
+        Optional<TokenKeys> secret = fields.value("secret", ValueParsers::secretRef, ValueParsers.SECRET)
+                .map(TokenKeys.Shared::new);
         int ways = (fields.has("discovery") ? 1 : 0) + (fields.has("jwks") ? 1 : 0) + (fields.has("secret") ? 1 : 0);
         if (ways > 1) {
             fields.mistakes().add(fields.place(), "has more than one key source", "one of discovery, jwks, secret");
@@ -70,7 +70,7 @@ final class JwtReader {
     }
 
     private static Optional<TokenKeys> published(String text, Optional<SecretRef> trust) {
-        Optional<TokenKeys> kept = Terms.secretRef(text).map(TokenKeys.Kept::new);
+        Optional<TokenKeys> kept = ValueParsers.secretRef(text).map(TokenKeys.Kept::new);
         return kept.or(() -> WebAddresses.secure(text).map(uri -> new TokenKeys.Published(uri, trust)));
     }
 
@@ -105,11 +105,11 @@ final class JwtReader {
     }
 
     static Optional<TokenPlace> place(MappingReader fields) {
-        Optional<TokenPlace> header =
-                fields.value("header", Terms::headerName, Terms.FIELD).map(name -> new TokenPlace(Place.HEADER, name));
-        Optional<TokenPlace> cookie = fields.value("cookie", Terms::headerName, "a cookie's name")
+        Optional<TokenPlace> header = fields.value("header", ValueParsers::headerName, ValueParsers.FIELD)
+                .map(name -> new TokenPlace(Place.HEADER, name));
+        Optional<TokenPlace> cookie = fields.value("cookie", ValueParsers::headerName, "a cookie's name")
                 .map(name -> new TokenPlace(Place.COOKIE, name));
-        Optional<TokenPlace> query = fields.value("query", Terms::queryName, "a query parameter's name")
+        Optional<TokenPlace> query = fields.value("query", ValueParsers::queryName, "a query parameter's name")
                 .map(name -> new TokenPlace(Place.QUERY, name));
         fields.end();
         if (List.of("header", "cookie", "query").stream().filter(fields::has).count() != 1) {
@@ -122,18 +122,18 @@ final class JwtReader {
     static ClaimMapping mapping(MappingReader fields) {
         ClaimMapping usual = ClaimMapping.DEFAULT;
         Optional<MappingReader> consumer = fields.child("consumer", "{ claim: NAME, required: true }");
-        String claim = consumer.flatMap(child -> child.value("claim", Terms::claim, CLAIM))
+        String claim = consumer.flatMap(child -> child.value("claim", ValueParsers::claim, CLAIM))
                 .orElse(usual.consumer());
-        boolean required = consumer.flatMap(child -> child.value("required", Terms::bool, Terms.TRUTH))
+        boolean required = consumer.flatMap(child -> child.value("required", ValueParsers::bool, ValueParsers.TRUTH))
                 .orElse(false);
-        boolean byName = consumer.flatMap(child -> child.value("by-name", Terms::bool, Terms.TRUTH))
+        boolean byName = consumer.flatMap(child -> child.value("by-name", ValueParsers::bool, ValueParsers.TRUTH))
                 .orElse(true);
         consumer.ifPresent(MappingReader::end);
         return new ClaimMapping(
                 claim,
                 required,
                 byName,
-                fields.value("scopes-claim", Terms::claim, CLAIM).orElse(usual.scopes()),
-                fields.value("groups-claim", Terms::claim, CLAIM));
+                fields.value("scopes-claim", ValueParsers::claim, CLAIM).orElse(usual.scopes()),
+                fields.value("groups-claim", ValueParsers::claim, CLAIM));
     }
 }

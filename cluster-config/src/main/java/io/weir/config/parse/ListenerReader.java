@@ -29,7 +29,7 @@ final class ListenerReader {
         ReadContext reading = fields.reading();
         String name = reading.names().declare(NameRegistry.Kind.LISTENER, fields);
         HostPort address = fields.required(
-                "address", text -> Terms.hostPort(text, 0), "host:port, e.g. 0.0.0.0:8080", new HostPort("", 0));
+                "address", text -> ValueParsers.hostPort(text, 0), "host:port, e.g. 0.0.0.0:8080", new HostPort("", 0));
         Optional<MappingReader> limits = fields.child("limits", "a mapping such as { head: 32KiB }");
         Optional<MappingReader> timeouts = fields.child("timeouts", "a mapping such as { idle: 75s }");
         Optional<ListenerTcp> tcp = ListenerTcpReader.read(fields);
@@ -41,7 +41,7 @@ final class ListenerReader {
                 address,
                 limits.map(ListenerReader::limits).orElse(ListenerLimits.DEFAULT),
                 timeouts.map(ListenerReader::timeouts).orElse(ListenerTimeouts.DEFAULT),
-                fields.words("trusted", Terms.NETWORK, Terms::network),
+                fields.words("trusted", ValueParsers.NETWORK, ValueParsers::network),
                 fields.child("tls", "a mapping such as { certificates: [example-com] }")
                         .map(tcp.isPresent() ? ListenerTcpReader::tls : ListenerTlsReader::read),
                 tcp,
@@ -99,7 +99,7 @@ final class ListenerReader {
         }
 
         private static Optional<Double> rate(String text) {
-            return Terms.rate(text, FASTEST);
+            return ValueParsers.rate(text, FASTEST);
         }
 
         /** One second's worth of connections, at least one. */
@@ -121,7 +121,7 @@ final class ListenerReader {
 
         private static ListenerTcp tcp(MappingReader fields) {
             ListenerTcp tcp =
-                    new ListenerTcp(byName(fields), fields.value("to", Terms::name, "the name of an upstream"));
+                    new ListenerTcp(byName(fields), fields.value("to", ValueParsers::name, "the name of an upstream"));
             tcp.to()
                     .ifPresent(
                             name -> fields.reading().names().use(NameRegistry.Kind.UPSTREAM, name, fields.place("to")));
@@ -139,11 +139,11 @@ final class ListenerReader {
         private static Map<String, String> byName(MappingReader fields) {
             Map<String, String> byName = new LinkedHashMap<>();
             fields.pairs("sni", SNI, (host, upstream, place) -> {
-                Optional<String> name = Terms.hostPattern(host).filter(pattern -> !pattern.startsWith("["));
+                Optional<String> name = ValueParsers.hostPattern(host).filter(pattern -> !pattern.startsWith("["));
                 Mistakes mistakes = fields.mistakes();
                 if (name.isEmpty()) {
-                    mistakes.add(place, "is not a valid TLS server name", Terms.HOST);
-                } else if (Terms.name(upstream).isEmpty()) {
+                    mistakes.add(place, "is not a valid TLS server name", ValueParsers.HOST);
+                } else if (ValueParsers.name(upstream).isEmpty()) {
                     mistakes.add(place, "is \"" + upstream + "\"", "the name of an upstream");
                 } else if (byName.putIfAbsent(name.get(), upstream) != null) {
                     mistakes.add(place, "appears twice", "each name once");
@@ -199,7 +199,8 @@ final class ListenerReader {
             ListenerTls tls = new ListenerTls(
                     certificates,
                     standard(fields, certificates),
-                    fields.value("strict-sni", Terms::bool, Terms.TRUTH).orElse(false),
+                    fields.value("strict-sni", ValueParsers::bool, ValueParsers.TRUTH)
+                            .orElse(false),
                     fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
                             .orElse(TlsProfile.INTERMEDIATE),
                     ProtocolsReader.tls(fields),
@@ -211,7 +212,7 @@ final class ListenerReader {
 
         private static List<String> certificates(MappingReader fields) {
             List<String> names =
-                    RouteReader.distinct(fields, "certificates", "the name of one of certificates", Terms::name);
+                    RouteReader.distinct(fields, "certificates", "the name of one of certificates", ValueParsers::name);
             names.forEach(name ->
                     fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, name, fields.place("certificates")));
             if (!fields.has("certificates")) {
@@ -223,7 +224,7 @@ final class ListenerReader {
         }
 
         private static Optional<String> standard(MappingReader fields, List<String> certificates) {
-            Optional<String> name = fields.value("default", Terms::name, Terms.NAME);
+            Optional<String> name = fields.value("default", ValueParsers::name, ValueParsers.NAME);
             if (name.isPresent() && !certificates.contains(name.get())) {
                 String message = "is \"" + name.get() + "\", which is not among the listener's certificates";
                 fields.mistake("default", message, "one of " + String.join(", ", certificates));
@@ -233,10 +234,11 @@ final class ListenerReader {
 
         private static Client client(MappingReader fields) {
             Client client = new Client(
-                    fields.required("trust", Terms::secretRef, Terms.SECRET, NOWHERE),
+                    fields.required("trust", ValueParsers::secretRef, ValueParsers.SECRET, NOWHERE),
                     fields.required("mode", ListenerTlsReader::mode, "optional or required", Mode.REQUIRED),
-                    fields.value("crl", Terms::secretRef, Terms.SECRET),
-                    fields.value("forward", Terms::bool, Terms.TRUTH).orElse(false));
+                    fields.value("crl", ValueParsers::secretRef, ValueParsers.SECRET),
+                    fields.value("forward", ValueParsers::bool, ValueParsers.TRUTH)
+                            .orElse(false));
             fields.end();
             return client;
         }

@@ -152,7 +152,7 @@ public final class MappingReader {
 
     /** A secret may be written by accident in place of its hash or reference. Errors are logged, so they must not echo it. */
     private static boolean mayBeSecret(String field, String expected) {
-        return SECRETS.contains(field) || field.equals("key") && expected.equals(Terms.SECRET);
+        return SECRETS.contains(field) || field.equals("key") && expected.equals(ValueParsers.SECRET);
     }
 
     /** Like {@link #value}, but reports a missing field. */
@@ -272,7 +272,7 @@ public final class MappingReader {
         if (tree instanceof Mapping) {
             return new JsonSource.Inline(JsonValues.text(tree, place(field).path(), mistakes()));
         }
-        return value(field, Terms::fileReference, "file:PATH, or a mapping")
+        return value(field, ValueParsers::fileReference, "file:PATH, or a mapping")
                 .<JsonSource>map(JsonSource.InFile::new)
                 .orElse(new JsonSource.Inline("{}"));
     }
@@ -292,7 +292,7 @@ public final class MappingReader {
 
         public static int integer(MappingReader fields, String field, int normal, int from, int to) {
             String expected = "a whole number from " + from + " to " + to;
-            return fields.value(field, text -> Terms.integer(text, from, to), expected)
+            return fields.value(field, text -> ValueParsers.integer(text, from, to), expected)
                     .orElse(normal);
         }
 

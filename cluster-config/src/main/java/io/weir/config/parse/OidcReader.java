@@ -48,12 +48,13 @@ final class OidcReader {
                 "issuer", text -> WebAddresses.secure(text).map(URI::toString), WebAddresses.SECURE, "");
         TokenKeys.Discovered keys = new TokenKeys.Discovered(
                 fields.value("discovery", WebAddresses::secure, WebAddresses.SECURE),
-                fields.value("trust", Terms::secretRef, Terms.SECRET));
+                fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
         Credential.Oidc oidc = new Credential.Oidc(
                 issuer,
                 keys,
-                fields.required("client-id", Terms::nonEmptyHeaderValue, "the gateway's client id at the provider", ""),
-                fields.required("client-secret", Terms::secretRef, Terms.SECRET, NOTHING),
+                fields.required(
+                        "client-id", ValueParsers::nonEmptyHeaderValue, "the gateway's client id at the provider", ""),
+                fields.required("client-secret", ValueParsers::secretRef, ValueParsers.SECRET, NOTHING),
                 scopes(fields),
                 parameters(fields),
                 fields.value("login", OidcReader::path, PATH).orElse(LOGIN),
@@ -62,7 +63,7 @@ final class OidcReader {
                 fields.value("backchannel-logout", OidcReader::path, PATH).orElse(BACK_CHANNEL),
                 fields.value("base-url", OidcReader::base, "a URL without a path, e.g. https://shop.example.com"),
                 session(fields),
-                fields.words("claims", "a claim's name", Terms::claim),
+                fields.words("claims", "a claim's name", ValueParsers::claim),
                 fields.words("keep-groups", "a group, e.g. admins or \"shop-*\"", OidcReader::group),
                 JwtReader.mapping(fields));
         fields.end();
@@ -116,7 +117,7 @@ final class OidcReader {
         return fields.child("session", "{ cookie: NAME, lifetime: 8h, idle: 30m, refresh: 10m }")
                 .map(child -> {
                     Credential.Session session = new Credential.Session(
-                            child.value("cookie", Terms::headerName, "a cookie's name")
+                            child.value("cookie", ValueParsers::headerName, "a cookie's name")
                                     .orElse(usual.cookie()),
                             child.value("lifetime", OidcReader::time, "a duration from 1m to 30d")
                                     .orElse(usual.lifetime()),

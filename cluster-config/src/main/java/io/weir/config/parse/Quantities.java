@@ -21,17 +21,17 @@ public final class Quantities {
 
     /** {@code host:port} or {@code [IPv6]:port}; port 0 is allowed. */
     public static Optional<HostPort> hostPort(String text) {
-        return Terms.hostPort(text, 0);
+        return ValueParsers.hostPort(text, 0);
     }
 
     /** A host or an address. Brackets around IPv6 are optional and removed. */
     public static Optional<String> host(String text) {
         String bracketed = text.indexOf(':') >= 0 && !text.startsWith("[") ? "[" + text + "]" : text;
-        return Terms.hostPort(bracketed + ":0", 0).map(HostPort::host);
+        return ValueParsers.hostPort(bracketed + ":0", 0).map(HostPort::host);
     }
 
     /** A resource name. */
     public static Optional<String> name(String text) {
-        return Terms.name(text);
+        return ValueParsers.name(text);
     }
 }

@@ -17,8 +17,8 @@ final class RateLimitReader {
     private RateLimitReader() {}
 
     static Policy.RateLimit read(String name, MappingReader fields) {
-        RequestKey key =
-                fields.required("key", Terms::requestKey, Terms.KEY, new RequestKey(RequestKey.Kind.ROUTE, ""));
+        RequestKey key = fields.required(
+                "key", ValueParsers::requestKey, ValueParsers.KEY, new RequestKey(RequestKey.Kind.ROUTE, ""));
         Policy.Quota quota = quota(fields);
         Policy.WhenOwnerLost lost = fields.renamed("when-owner-lost", "on-owner-unavailable")
                 .value("on-owner-unavailable", RateLimitReader::whenLost, "share, deny or allow")
@@ -39,7 +39,7 @@ final class RateLimitReader {
         Map<String, Policy.Quota> plans = new LinkedHashMap<>();
         fields.items("plans", PLAN, (item, at) -> {
             MappingReader plan = MappingReader.of(fields.reading(), item, at, PLAN);
-            String name = plan.required("name", Terms::name, "a plan of consumers", "");
+            String name = plan.required("name", ValueParsers::name, "a plan of consumers", "");
             if (plans.put(name, quota(plan)) != null) {
                 plan.mistake("name", "appears twice", "each plan once");
             }
@@ -55,14 +55,14 @@ final class RateLimitReader {
     }
 
     private static Optional<Double> rate(String text) {
-        return Terms.rate(text, FASTEST);
+        return ValueParsers.rate(text, FASTEST);
     }
 
     private static Optional<Long> burst(String text) {
-        return Terms.integer(text, 1, (int) MAX_BURST).map(Integer::longValue);
+        return ValueParsers.integer(text, 1, (int) MAX_BURST).map(Integer::longValue);
     }
 
     private static Optional<Policy.WhenOwnerLost> whenLost(String text) {
-        return Terms.oneOf(Policy.WhenOwnerLost.values(), EnumNames::of, text.equals("allow") ? "admit" : text);
+        return ValueParsers.oneOf(Policy.WhenOwnerLost.values(), EnumNames::of, text.equals("allow") ? "admit" : text);
     }
 }

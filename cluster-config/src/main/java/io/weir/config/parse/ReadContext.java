@@ -74,7 +74,7 @@ record ReadContext(Mistakes mistakes, NameRegistry names, CrossChecks checks, Ob
 
         /** Reads and declares the {@code name} field; returns an empty string if it is missing. */
         String declare(Kind kind, MappingReader fields) {
-            String name = fields.required("name", Terms::name, Terms.NAME, "");
+            String name = fields.required("name", ValueParsers::name, ValueParsers.NAME, "");
             if (name.isEmpty()) {
                 return name;
             }

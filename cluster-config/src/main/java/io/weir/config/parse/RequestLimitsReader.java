@@ -26,7 +26,8 @@ final class RequestLimitsReader {
                 NumberFields.size(fields, "body", 0, 1, MAX_BODY),
                 Math.toIntExact(NumberFields.size(fields, "uri", 0, 1, MAX_URI)),
                 types,
-                fields.value("require-content-type", Terms::bool, Terms.TRUTH).orElse(!types.isEmpty()));
+                fields.value("require-content-type", ValueParsers::bool, ValueParsers.TRUTH)
+                        .orElse(!types.isEmpty()));
         fields.end();
         if (fields.isEmptyList("content-types")) {
             fields.mistake("content-types", "is empty", "at least one media type, or omit the field");

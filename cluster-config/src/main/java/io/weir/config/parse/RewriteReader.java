@@ -26,7 +26,7 @@ public final class RewriteReader {
     public static final String WHEN = "a mapping such as { status: 404 }";
     private static final String STATUS = "a response status from 200 to 599, except 206 and 304";
     private static final String STATUSES = "a status such as 404, or 4xx";
-    private static final String METHOD = Terms.METHOD + ", except HEAD, CONNECT and TRACE";
+    private static final String METHOD = ValueParsers.METHOD + ", except HEAD, CONNECT and TRACE";
     private static final Set<String> NO_METHODS = Set.of("HEAD", "CONNECT", "TRACE");
     private static final Pattern CLASS = Pattern.compile("[2-5]xx");
 
@@ -56,12 +56,12 @@ public final class RewriteReader {
     }
 
     private static Optional<String> method(String text) {
-        return Terms.method(text).filter(method -> !NO_METHODS.contains(method));
+        return ValueParsers.method(text).filter(method -> !NO_METHODS.contains(method));
     }
 
     private static Optional<Template> path(MappingReader fields) {
         Mistakes mistakes = fields.mistakes();
-        return fields.value("path", Terms::any, PATH)
+        return fields.value("path", ValueParsers::any, PATH)
                 .flatMap(text -> TemplateReader.read(mistakes, fields.place("path"), text, false))
                 .filter(template -> {
                     String reason = reason(template);
@@ -132,12 +132,12 @@ public final class RewriteReader {
             int from = (text.charAt(0) - '0') * 100;
             return Optional.of(new Statuses(from, from + 99));
         }
-        return Terms.integer(text, 200, 599).map(status -> new Statuses(status, status));
+        return ValueParsers.integer(text, 200, 599).map(status -> new Statuses(status, status));
     }
 
     /** Excludes 206 and 304, which only the backend can produce. */
     private static Optional<Integer> status(String text) {
-        return Terms.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
+        return ValueParsers.integer(text, 200, 599).filter(status -> status != 206 && status != 304);
     }
 
     /** Reads {@code { remove: [NAME], rename: {OLD: NEW}, set: {NAME: TEMPLATE}, add: {NAME: TEMPLATE} }}. */
@@ -175,7 +175,7 @@ public final class RewriteReader {
 
         private TemplateEdits edits() {
             List<String> remove =
-                    head == null ? fields.words("remove", PARAMETER, Terms::queryName) : head.removed(fields);
+                    head == null ? fields.words("remove", PARAMETER, ValueParsers::queryName) : head.removed(fields);
             TemplateEdits edits = new TemplateEdits(
                     remove, renamed(), templates("set", EditKind.SET), templates("add", EditKind.ADD));
             fields.end();
@@ -187,7 +187,7 @@ public final class RewriteReader {
         }
 
         private Optional<String> name(String text) {
-            return head == null ? Terms.queryName(text) : Terms.headerName(text);
+            return head == null ? ValueParsers.queryName(text) : ValueParsers.headerName(text);
         }
 
         private boolean mayEdit(EditKind how, String name, ConfigLocation place) {
@@ -256,10 +256,10 @@ public final class RewriteReader {
         /** The literal parts must be valid in a header value. */
         private boolean checkLiterals(Template template, ConfigLocation place) {
             boolean good = head == null
-                    || Terms.headerValue(filled(template, UnaryOperator.identity()))
+                    || ValueParsers.headerValue(filled(template, UnaryOperator.identity()))
                             .isPresent();
             if (!good) {
-                mistakes().add(place, "has an invalid header value", Terms.VALUE);
+                mistakes().add(place, "has an invalid header value", ValueParsers.VALUE);
             }
             return good;
         }

@@ -71,9 +71,9 @@ final class RouteReader {
         Match match = new Match(
                 hosts(fields),
                 path(fields, "path", EVERYTHING),
-                distinct(fields, "methods", Terms.METHOD, Terms::method),
-                fieldMatches(fields, "headers", Terms.FIELD, Terms::headerName),
-                fieldMatches(fields, "query", "a query parameter's name", Terms::queryName),
+                distinct(fields, "methods", ValueParsers.METHOD, ValueParsers::method),
+                fieldMatches(fields, "headers", ValueParsers.FIELD, ValueParsers::headerName),
+                fieldMatches(fields, "query", "a query parameter's name", ValueParsers::queryName),
                 listeners(fields));
         fields.reserved("cookies", "media-type", "address", "priority", "scheme")
                 .end();
@@ -81,7 +81,7 @@ final class RouteReader {
     }
 
     static List<String> hosts(MappingReader fields) {
-        return distinct(fields, "hosts", Terms.HOST, Terms::hostPattern);
+        return distinct(fields, "hosts", ValueParsers.HOST, ValueParsers::hostPattern);
     }
 
     /** Reads a path pattern, with a specific error message. */
@@ -102,7 +102,7 @@ final class RouteReader {
     }
 
     private static List<String> listeners(MappingReader fields) {
-        List<String> names = distinct(fields, "listeners", "a listener's name", Terms::name);
+        List<String> names = distinct(fields, "listeners", "a listener's name", ValueParsers::name);
         names.forEach(
                 name -> fields.reading().names().use(NameRegistry.Kind.LISTENER, name, fields.place("listeners")));
         return names;
@@ -110,7 +110,7 @@ final class RouteReader {
 
     /** The names of policies, each once. */
     static List<String> policies(MappingReader fields) {
-        List<String> names = distinct(fields, "policies", "a policy's name", Terms::name);
+        List<String> names = distinct(fields, "policies", "a policy's name", ValueParsers::name);
         names.forEach(name -> fields.reading().names().use(NameRegistry.Kind.POLICY, name, fields.place("policies")));
         return names;
     }
@@ -149,7 +149,7 @@ final class RouteReader {
                 }
                 MappingReader pair = MappingReader.of(fields.reading(), item, path, FIELD_MATCH);
                 String of = pair.required("name", name, expected, "");
-                Optional<String> value = pair.value("value", Terms::any, "text");
+                Optional<String> value = pair.value("value", ValueParsers::any, "text");
                 pair.reserved("pattern", "regex", "prefix", "not").end();
                 return new Match.FieldMatch(of, value);
             }));
@@ -218,7 +218,7 @@ final class RouteReader {
         private static Action.Target target(ReadContext reading, Tree item, ConfigPath path, Set<String> seen) {
             MappingReader fields =
                     MappingReader.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
-            String upstream = fields.required("upstream", Terms::name, "an upstream's name", "");
+            String upstream = fields.required("upstream", ValueParsers::name, "an upstream's name", "");
             int weight = NumberFields.integer(fields, "weight", 1, 0, MAX_WEIGHT);
             fields.end();
             if (!upstream.isEmpty()) {
@@ -243,7 +243,8 @@ final class RouteReader {
         }
 
         private static Optional<Integer> redirectStatus(String text) {
-            return Terms.integer(text, 301, 308).filter(status -> status != 304 && status != 305 && status != 306);
+            return ValueParsers.integer(text, 301, 308)
+                    .filter(status -> status != 304 && status != 305 && status != 306);
         }
 
         private static Optional<String> location(String text) {
@@ -258,8 +259,8 @@ final class RouteReader {
 
         private static Action respond(MappingReader fields) {
             int status = NumberFields.integer(fields, "status", 200, 200, 599);
-            String body = fields.value("body", Terms::any, "text").orElse("");
-            String type = fields.value("content-type", Terms::headerValue, "a media type, e.g. text/plain")
+            String body = fields.value("body", ValueParsers::any, "text").orElse("");
+            String type = fields.value("content-type", ValueParsers::headerValue, "a media type, e.g. text/plain")
                     .orElse(TEXT);
             fields.reserved("file", "headers").end();
             if (body.length() > MAX_BODY_LENGTH) {
@@ -282,8 +283,8 @@ final class RouteReader {
             Optional<String> strip = prefix(fields, "strip-prefix", path);
             Optional<String> prefix = prefix(fields, "prefix", path);
             Optional<String> replacement = fields.value("replacement", PathPattern::literal, PathPattern.LITERAL);
-            boolean maps =
-                    fields.value("map-location", Terms::bool, Terms.TRUTH).orElse(true);
+            boolean maps = fields.value("map-location", ValueParsers::bool, ValueParsers.TRUTH)
+                    .orElse(true);
             fields.reserved("regex", "path").end();
             if (fields.has("strip-prefix") == fields.has("prefix")) {
                 fields.mistakes().add(fields.place(), "needs one of strip-prefix and prefix", "exactly one");

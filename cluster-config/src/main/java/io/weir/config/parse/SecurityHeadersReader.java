@@ -52,9 +52,10 @@ final class SecurityHeadersReader {
                 name,
                 values,
                 frames(fields, values),
-                fields.value("override", Terms::bool, Terms.TRUTH).orElse(true),
+                fields.value("override", ValueParsers::bool, ValueParsers.TRUTH).orElse(true),
                 fields.tree("remove") != null
-                        ? fields.words("remove", Terms.FIELD + " that may be edited", SecurityHeadersReader::editable)
+                        ? fields.words(
+                                "remove", ValueParsers.FIELD + " that may be edited", SecurityHeadersReader::editable)
                         : SecurityHeaders.REMOVED);
         fields.end();
         return headers;
@@ -63,7 +64,7 @@ final class SecurityHeadersReader {
     private static String expected(SecurityHeader field) {
         Set<String> words = WORDS.get(field);
         return words == null
-                ? Terms.VALUE + ", at most " + MAX_LENGTH + " characters, or off"
+                ? ValueParsers.VALUE + ", at most " + MAX_LENGTH + " characters, or off"
                 : String.join(", ", words.stream().sorted().toList()) + " or off";
     }
 
@@ -72,13 +73,13 @@ final class SecurityHeadersReader {
         boolean known = words == null
                 ? !text.isEmpty()
                         && text.length() <= MAX_LENGTH
-                        && Terms.headerValue(text).isPresent()
+                        && ValueParsers.headerValue(text).isPresent()
                 : words.contains(text);
         return known || text.equals(OFF) ? Optional.of(text) : Optional.empty();
     }
 
     private static Optional<String> editable(String text) {
-        return Terms.headerName(text).filter(Terms::mayEdit);
+        return ValueParsers.headerName(text).filter(ValueParsers::mayEdit);
     }
 
     /** An explicit {@code frame-ancestors} in the content security policy takes precedence. */

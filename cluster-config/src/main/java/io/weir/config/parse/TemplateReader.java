@@ -93,10 +93,10 @@ public final class TemplateReader {
     private boolean hasValidName(Variable variable) {
         return switch (variable.kind()) {
             case PATH -> PathPattern.parameterName(variable.name()).isPresent();
-            case QUERY -> Terms.queryName(variable.name()).isPresent();
+            case QUERY -> ValueParsers.queryName(variable.name()).isPresent();
             case REQUEST_HEADER, RESPONSE_HEADER ->
-                Terms.headerName(variable.name()).isPresent();
-            case JWT -> Terms.claim(variable.name()).isPresent();
+                ValueParsers.headerName(variable.name()).isPresent();
+            case JWT -> ValueParsers.claim(variable.name()).isPresent();
             default -> true;
         };
     }

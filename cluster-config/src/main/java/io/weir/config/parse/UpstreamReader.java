@@ -85,7 +85,7 @@ final class UpstreamReader {
     private static List<Endpoint> endpoints(MappingReader fields) {
         ReadContext reading = fields.reading();
         Set<String> seen = new HashSet<>();
-        List<Endpoint> endpoints = fields.items("endpoints", Terms.ADDRESS, (item, path) -> {
+        List<Endpoint> endpoints = fields.items("endpoints", ValueParsers.ADDRESS, (item, path) -> {
             Endpoint endpoint = endpoint(reading, item, path);
             if (!endpoint.address().host().isEmpty() && !seen.add(endpoint.id())) {
                 reading.mistakes()
@@ -94,7 +94,7 @@ final class UpstreamReader {
             return endpoint;
         });
         if (!fields.has("endpoints")) {
-            fields.missing("endpoints", "a list of " + Terms.ADDRESS);
+            fields.missing("endpoints", "a list of " + ValueParsers.ADDRESS);
         } else if (endpoints.isEmpty() && fields.tree("endpoints") instanceof Tree.Sequence) {
             fields.mistake("endpoints", "is empty", "at least one endpoint");
         }
@@ -104,15 +104,15 @@ final class UpstreamReader {
     private static Endpoint endpoint(ReadContext reading, Tree item, ConfigPath path) {
         HostPort none = new HostPort("", 0);
         if (item instanceof Tree.Scalar scalar) {
-            Optional<HostPort> address = Terms.hostPort(scalar.text(), 1);
+            Optional<HostPort> address = ValueParsers.hostPort(scalar.text(), 1);
             if (address.isEmpty()) {
-                reading.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), Terms.ADDRESS);
+                reading.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), ValueParsers.ADDRESS);
             }
             return new Endpoint(address.orElse(none), 1);
         }
-        MappingReader fields = MappingReader.of(reading, item, path, Terms.ADDRESS);
+        MappingReader fields = MappingReader.of(reading, item, path, ValueParsers.ADDRESS);
         Endpoint endpoint = new Endpoint(
-                fields.required("address", text -> Terms.hostPort(text, 1), Terms.ADDRESS, none),
+                fields.required("address", text -> ValueParsers.hostPort(text, 1), ValueParsers.ADDRESS, none),
                 NumberFields.integer(fields, "weight", 1, 0, 1000));
         fields.reserved("zone", "metadata", "priority", "sni").end();
         return endpoint;
@@ -127,12 +127,12 @@ final class UpstreamReader {
             MappingReader hash = fields.child("balance", BALANCE).orElseThrow();
             Optional<RequestKey> key = upstreamKey(hash, "hash");
             if (!hash.has("hash")) {
-                hash.missing("hash", Terms.KEY);
+                hash.missing("hash", ValueParsers.KEY);
             }
             hash.end();
             return new Balance(Balance.Kind.HASH, key);
         }
-        return fields.value("balance", text -> Terms.oneOf(WORDS, Balance.Kind::word, text), BALANCE)
+        return fields.value("balance", text -> ValueParsers.oneOf(WORDS, Balance.Kind::word, text), BALANCE)
                 .map(kind -> new Balance(kind, Optional.empty()))
                 .orElse(Balance.ROUND_ROBIN);
     }
@@ -141,12 +141,12 @@ final class UpstreamReader {
     private static Optional<RequestKey> upstreamKey(MappingReader fields, String field) {
         return fields.value(
                 field,
-                text -> Terms.requestKey(text).filter(key -> key.kind() != RequestKey.Kind.ROUTE),
+                text -> ValueParsers.requestKey(text).filter(key -> key.kind() != RequestKey.Kind.ROUTE),
                 "consumer, address, header:NAME, query:NAME or path:PARAMETER");
     }
 
     private static Optional<Sticky> sticky(MappingReader fields) {
-        Optional<String> cookie = fields.value("cookie", Terms::headerName, "a cookie name, e.g. weir-orders");
+        Optional<String> cookie = fields.value("cookie", ValueParsers::headerName, "a cookie name, e.g. weir-orders");
         Optional<RequestKey> learned = upstreamKey(fields.renamed("learned", "key"), "key");
         Duration idle = NumberFields.duration(fields, "idle", Duration.ofMinutes(30), Duration.ofSeconds(1));
         fields.end();
@@ -185,7 +185,7 @@ final class UpstreamReader {
         Set<Integer> statuses = new LinkedHashSet<>();
         Set<GrpcCode> codes = new LinkedHashSet<>();
         fields.words("on", RETRIED, text -> {
-            Optional<Integer> status = Terms.integer(text, 400, 599);
+            Optional<Integer> status = ValueParsers.integer(text, 400, 599);
             status.ifPresent(statuses::add);
             Optional<Retry.Condition> condition = condition(text);
             condition.ifPresent(conditions::add);
@@ -207,13 +207,13 @@ final class UpstreamReader {
     /** Parses a code such as {@code grpc-unavailable}. */
     private static Optional<GrpcCode> code(String text) {
         return text.startsWith(GRPC)
-                ? Terms.oneOf(GrpcCode.values(), EnumNames::of, text.substring(GRPC.length()))
+                ? ValueParsers.oneOf(GrpcCode.values(), EnumNames::of, text.substring(GRPC.length()))
                         .filter(code -> code != GrpcCode.OK)
                 : Optional.empty();
     }
 
     private static Optional<Retry.Condition> condition(String text) {
-        return Terms.oneOf(Retry.Condition.values(), EnumNames::of, text);
+        return ValueParsers.oneOf(Retry.Condition.values(), EnumNames::of, text);
     }
 
     /** Reads {@code protocol} of an upstream. */
@@ -223,7 +223,7 @@ final class UpstreamReader {
         static UpstreamProtocol read(MappingReader fields) {
             return fields.value(
                             "protocol",
-                            text -> Terms.oneOf(UpstreamProtocol.values(), UpstreamProtocol::word, text),
+                            text -> ValueParsers.oneOf(UpstreamProtocol.values(), UpstreamProtocol::word, text),
                             "http/1.1, h2 or auto")
                     .orElse(UpstreamProtocol.HTTP_1_1);
         }
@@ -259,9 +259,10 @@ final class UpstreamReader {
         private static UpstreamTls tls(MappingReader fields) {
             UpstreamTls normal = UpstreamTls.DEFAULT;
             UpstreamTls tls = new UpstreamTls(
-                    fields.value("trust", Terms::secretRef, Terms.SECRET),
+                    fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET),
                     fields.value("server-name", UpstreamTlsReader::host, HOST),
-                    fields.value("verify", Terms::bool, Terms.TRUTH).orElse(normal.verify()),
+                    fields.value("verify", ValueParsers::bool, ValueParsers.TRUTH)
+                            .orElse(normal.verify()),
                     certificate(fields),
                     fields.value("profile", UpstreamTlsReader::profile, "intermediate or modern")
                             .orElse(normal.profile()));
@@ -274,13 +275,13 @@ final class UpstreamReader {
 
         /** A name without a wildcard, or an address without brackets. */
         private static Optional<String> host(String text) {
-            return Terms.isV6(text)
+            return ValueParsers.isV6(text)
                     ? Optional.of(text)
-                    : Terms.hostPattern(text).filter(host -> !host.startsWith("*") && !host.startsWith("["));
+                    : ValueParsers.hostPattern(text).filter(host -> !host.startsWith("*") && !host.startsWith("["));
         }
 
         private static Optional<String> certificate(MappingReader fields) {
-            Optional<String> name = fields.value("certificate", Terms::name, "the name of a certificate");
+            Optional<String> name = fields.value("certificate", ValueParsers::name, "the name of a certificate");
             name.ifPresent(used ->
                     fields.reading().names().use(NameRegistry.Kind.CERTIFICATE, used, fields.place("certificate")));
             return name;
@@ -354,8 +355,8 @@ final class UpstreamReader {
         }
 
         static Optional<ProxyProtocol> sends(MappingReader upstream, Health health) {
-            Optional<ProxyProtocol> version =
-                    upstream.value(FIELD, text -> Terms.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1 or v2");
+            Optional<ProxyProtocol> version = upstream.value(
+                    FIELD, text -> ValueParsers.oneOf(ProxyProtocol.values(), EnumNames::of, text), "v1 or v2");
             boolean asks = health.active()
                     .filter(active -> !(active.probe() instanceof Health.Probe.Tcp))
                     .isPresent();

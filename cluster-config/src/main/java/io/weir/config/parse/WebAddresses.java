@@ -44,6 +44,8 @@ public final class WebAddresses {
 
     private static boolean isLoopback(String host) {
         String lower = host.toLowerCase(Locale.ROOT);
-        return lower.equals("localhost") || lower.equals("[::1]") || (Terms.isV4(lower) && lower.startsWith("127."));
+        return lower.equals("localhost")
+                || lower.equals("[::1]")
+                || (ValueParsers.isV4(lower) && lower.startsWith("127."));
     }
 }

@@ -4,8 +4,8 @@ import io.weir.config.model.Template.Variable;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.PolicyKind;
-import io.weir.config.parse.Terms;
 import io.weir.config.parse.Units;
+import io.weir.config.parse.ValueParsers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,18 +40,19 @@ final class CachePolicyReader {
                 memory,
                 entry,
                 key.filter(of -> of.has("query")).map(of -> of.words("query", PARAMETER, CachePolicyReader::parameter)),
-                key.map(of -> of.words("headers", Terms.FIELD, Terms::headerName))
+                key.map(of -> of.words("headers", ValueParsers.FIELD, ValueParsers::headerName))
                         .orElse(List.of()),
                 key.map(of -> of.words("cookies", COOKIE, CachePolicyReader::cookie))
                         .orElse(List.of()),
-                key.flatMap(of -> of.value("consumer", Terms::bool, Terms.TRUTH))
+                key.flatMap(of -> of.value("consumer", ValueParsers::bool, ValueParsers.TRUTH))
                         .orElse(false),
-                key.flatMap(of -> of.value("authenticated", Terms::bool, Terms.TRUTH))
+                key.flatMap(of -> of.value("authenticated", ValueParsers::bool, ValueParsers.TRUTH))
                         .orElse(true),
                 NumberFields.duration(fields, "heuristic", CachePolicy.HEURISTIC, Duration.ZERO),
                 NumberFields.duration(fields, "negative", Duration.ZERO, Duration.ZERO),
-                fields.value("strip-tags", Terms::bool, Terms.TRUTH).orElse(false),
-                fields.value("cluster", Terms::bool, Terms.TRUTH).orElse(true),
+                fields.value("strip-tags", ValueParsers::bool, ValueParsers.TRUTH)
+                        .orElse(false),
+                fields.value("cluster", ValueParsers::bool, ValueParsers.TRUTH).orElse(true),
                 fields.child("disk", DISK).map(disk -> disk(disk, entry)));
         key.ifPresent(MappingReader::end);
         fields.end();

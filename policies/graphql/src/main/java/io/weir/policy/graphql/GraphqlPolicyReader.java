@@ -4,8 +4,8 @@ import io.weir.config.model.JsonSource;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
-import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
+import io.weir.config.parse.ValueParsers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +31,8 @@ final class GraphqlPolicyReader {
                 NumberFields.integer(fields, "max-cost", GraphqlPolicy.COST, 1, Integer.MAX_VALUE),
                 costs(fields),
                 fields.has("lists") ? fields.words("lists", WORD, GraphqlPolicyReader::word) : GraphqlPolicy.LISTS,
-                fields.value("introspection", Terms::bool, Terms.TRUTH).orElse(false),
+                fields.value("introspection", ValueParsers::bool, ValueParsers.TRUTH)
+                        .orElse(false),
                 NumberFields.integer(fields, "batch", 1, 1, 100),
                 fields.child("persisted", "a mapping such as { queries: \"file:queries.json\" }")
                         .map(GraphqlPolicyReader::persisted));
@@ -43,7 +44,7 @@ final class GraphqlPolicyReader {
         Mistakes mistakes = fields.mistakes();
         Map<String, Integer> costs = new LinkedHashMap<>();
         fields.pairs("field-costs", "a mapping such as { search: 50 }", (name, value, place) -> {
-            Optional<Integer> cost = Terms.integer(value, 0, MAX_COST);
+            Optional<Integer> cost = ValueParsers.integer(value, 0, MAX_COST);
             if (word(name).isEmpty()) {
                 mistakes.add(place, "is not a GraphQL field name", WORD);
             } else if (cost.isEmpty()) {
@@ -62,8 +63,9 @@ final class GraphqlPolicyReader {
         }
         GraphqlPolicy.Persisted persisted = new GraphqlPolicy.Persisted(
                 queries == null ? NOTHING : fields.jsonSource("queries", queries),
-                fields.value("only", Terms::bool, Terms.TRUTH).orElse(false),
-                fields.value("automatic", Terms::bool, Terms.TRUTH).orElse(false));
+                fields.value("only", ValueParsers::bool, ValueParsers.TRUTH).orElse(false),
+                fields.value("automatic", ValueParsers::bool, ValueParsers.TRUTH)
+                        .orElse(false));
         if (persisted.only() && persisted.automatic()) {
             fields.mistake("automatic", "cannot be combined with \"only\"", "one of them");
         }

@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.MappingReader.NumberFields;
-import io.weir.config.parse.Terms;
+import io.weir.config.parse.ValueParsers;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -17,7 +17,7 @@ final class GrpcPolicyReader {
     private GrpcPolicyReader() {}
 
     static GrpcPolicy.Transcode transcode(String name, MappingReader fields) {
-        String descriptors = fields.required("descriptors", Terms::fileReference, FILE, "file:");
+        String descriptors = fields.required("descriptors", ValueParsers::fileReference, FILE, "file:");
         if (!fields.has("services") || fields.isEmptyList("services")) {
             fields.missing("services", "at least one service");
         }

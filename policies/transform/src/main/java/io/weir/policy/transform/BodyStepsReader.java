@@ -12,8 +12,8 @@ import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.RewriteReader;
 import io.weir.config.parse.TemplateReader;
 import io.weir.config.parse.TemplateText;
-import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
+import io.weir.config.parse.ValueParsers;
 import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.Transform.BodySteps.Edit;
 import io.weir.policy.transform.Transform.BodySteps.Op;
@@ -54,8 +54,8 @@ final class BodyStepsReader {
     private static Optional<Step> step(MappingReader fields, boolean ofAnswer) {
         Optional<Edit> patch = PatchReader.read(fields);
         Optional<Edit> merge = merge(fields);
-        Optional<Edit> project =
-                fields.value("project", Terms::any, "an expression in JSONata").map(text -> project(fields, text));
+        Optional<Edit> project = fields.value("project", ValueParsers::any, "an expression in JSONata")
+                .map(text -> project(fields, text));
         List<Statuses> when = ofAnswer
                 ? fields.child("when", RewriteReader.WHEN)
                         .map(RewriteReader::when)
@@ -183,7 +183,7 @@ final class BodyStepsReader {
         }
 
         private static Optional<Op> op(String text) {
-            return Terms.oneOf(Op.values(), EnumNames::of, text);
+            return ValueParsers.oneOf(Op.values(), EnumNames::of, text);
         }
 
         /** The empty pointer selects the whole body. */

@@ -4,7 +4,7 @@ import io.weir.config.model.BodyFormat;
 import io.weir.config.model.EnumNames;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.MappingReader.NumberFields;
-import io.weir.config.parse.Terms;
+import io.weir.config.parse.ValueParsers;
 import io.weir.policy.transform.Transform.Soap;
 import io.weir.policy.transform.Transform.SoapSide;
 import io.weir.policy.transform.Transform.SoapVersion;
@@ -116,7 +116,7 @@ final class TransformReader {
                 types(fields, Types.INFERRED),
                 fields.words("arrays", ELEMENT, TransformReader::element),
                 fields.words("texts", ELEMENT, TransformReader::element),
-                fields.value("hints", Terms::bool, Terms.TRUTH).orElse(true));
+                fields.value("hints", ValueParsers::bool, ValueParsers.TRUTH).orElse(true));
         fields.end();
         return xml;
     }
@@ -156,7 +156,8 @@ final class TransformReader {
     }
 
     private static Types types(MappingReader fields, Types normal) {
-        return fields.value("types", text -> Terms.oneOf(Types.values(), EnumNames::of, text), "text or inferred")
+        return fields.value(
+                        "types", text -> ValueParsers.oneOf(Types.values(), EnumNames::of, text), "text or inferred")
                 .orElse(normal);
     }
 
@@ -179,19 +180,20 @@ final class TransformReader {
             Soap soap = new Soap(
                     fields.value(
                                     "version",
-                                    text -> Terms.oneOf(SoapVersion.values(), SoapVersion::spelling, text),
+                                    text -> ValueParsers.oneOf(SoapVersion.values(), SoapVersion::spelling, text),
                                     "\"1.1\" or \"1.2\"")
                             .orElse(SoapVersion.V1_1),
                     fields.value(
                                     "side",
-                                    text -> Terms.oneOf(SoapSide.values(), EnumNames::of, text),
+                                    text -> ValueParsers.oneOf(SoapSide.values(), EnumNames::of, text),
                                     "backend or client")
                             .orElse(SoapSide.BACKEND),
                     fields.required("namespace", SoapReader::uri, URI, "urn:x"),
                     operation,
                     fields.value("answer", TransformReader::element, ELEMENT).orElse(defaultResponseElement(operation)),
                     fields.value("action", SoapReader::action, ACTION).orElse(""),
-                    fields.value("qualified", Terms::bool, Terms.TRUTH).orElse(true),
+                    fields.value("qualified", ValueParsers::bool, ValueParsers.TRUTH)
+                            .orElse(true),
                     header(fields));
             fields.end();
             if (soap.side() == SoapSide.CLIENT && !soap.header().isEmpty()) {
@@ -208,11 +210,12 @@ final class TransformReader {
             Map<String, String> header = new LinkedHashMap<>();
             fields.pairs("header", "a mapping of elements to texts", (key, value, place) -> {
                 boolean good = TransformReader.element(key).isPresent()
-                        && Terms.nonEmptyHeaderValue(value).isPresent();
+                        && ValueParsers.nonEmptyHeaderValue(value).isPresent();
                 if (good) {
                     header.put(key, value);
                 } else {
-                    fields.mistakes().add(place, "is not an element with a text", ELEMENT + ", and " + Terms.VALUE);
+                    fields.mistakes()
+                            .add(place, "is not an element with a text", ELEMENT + ", and " + ValueParsers.VALUE);
                 }
             });
             return header;

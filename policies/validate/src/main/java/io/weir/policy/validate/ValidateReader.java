@@ -4,8 +4,8 @@ import io.weir.config.json.JsonLimits;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
-import io.weir.config.parse.Terms;
 import io.weir.config.parse.Tree;
+import io.weir.config.parse.ValueParsers;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -81,11 +81,11 @@ final class ValidateReader {
     }
 
     private static boolean required(MappingReader fields) {
-        return fields.value("required", Terms::bool, Terms.TRUTH).orElse(true);
+        return fields.value("required", ValueParsers::bool, ValueParsers.TRUTH).orElse(true);
     }
 
     private static boolean formats(MappingReader fields) {
-        return fields.value("formats", Terms::bool, Terms.TRUTH).orElse(false);
+        return fields.value("formats", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
     }
 
     private static Validation.OpenApi openApi(MappingReader fields, Tree tree) {

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * Parsers for scalar configuration values; each returns empty for invalid input. The constants describe the expected
  * values for error messages.
  */
-public final class Terms {
+public final class ValueParsers {
     private static final Pattern V4 =
             Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)");
     /** Excludes groups of more than four digits, which only the JDK accepts. */
@@ -67,7 +67,7 @@ public final class Terms {
             "content-length",
             "expect");
 
-    private Terms() {}
+    private ValueParsers() {}
 
     private static Optional<String> matching(Pattern pattern, String text) {
         return pattern.matcher(text).matches() ? Optional.of(text) : Optional.empty();
@@ -279,6 +279,7 @@ public final class Terms {
         int most = isV4(address) ? 32 : isV6(address) ? 128 : -1;
         return most >= 0
                 && (slash < 0
-                        || Terms.integer(text.substring(slash + 1), 0, most).isPresent());
+                        || ValueParsers.integer(text.substring(slash + 1), 0, most)
+                                .isPresent());
     }
 }
