@@ -38,7 +38,7 @@ final class AdaptationReader {
         int before = mistakes.count();
         String from = fields.required("from", ValueParsers::name, "the name of another version of this api", "");
         int most = (int) NumberFields.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
-        boolean file = fields.tree("examples") instanceof Tree.Scalar;
+        boolean file = fields.tree("examples") instanceof SyntaxNode.Scalar;
         List<AdaptationRule> request = rules(fields, "request", Side.REQUEST);
         List<MappingReader> places = new ArrayList<>();
         Adaptation adaptation = new Adaptation(
@@ -81,7 +81,7 @@ final class AdaptationReader {
         return rules;
     }
 
-    static Adaptation.Example example(ReadContext reading, Tree item, ConfigPath at, List<MappingReader> places) {
+    static Adaptation.Example example(ReadContext reading, SyntaxNode item, ConfigPath at, List<MappingReader> places) {
         MappingReader fields = MappingReader.of(reading, item, at, EXAMPLES);
         places.add(fields);
         boolean request = fields.has("request");
@@ -107,7 +107,7 @@ final class AdaptationReader {
         if (!fields.has(field)) {
             fields.missing(field, "a JSON value");
         }
-        Tree tree = fields.tree(field);
+        SyntaxNode tree = fields.tree(field);
         return tree == null ? "{}" : JsonValues.text(tree, fields.place(field).path(), fields.mistakes());
     }
 

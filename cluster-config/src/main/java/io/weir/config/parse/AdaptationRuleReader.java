@@ -188,8 +188,8 @@ final class AdaptationRuleReader {
         ValuePlace at = at(of);
         Map<String, String> values = new LinkedHashMap<>();
         String expected = "a mapping such as { open: OPEN, closed: CLOSED }";
-        Tree tree = of.tree("values");
-        if (tree instanceof Tree.Mapping mapping && !mapping.entries().isEmpty()) {
+        SyntaxNode tree = of.tree("values");
+        if (tree instanceof SyntaxNode.Mapping mapping && !mapping.entries().isEmpty()) {
             ConfigPath path = of.place("values").path();
             mapping.entries().forEach((text, entry) -> values.put(text, json(entry.value(), path.field(text))));
         } else if (!of.has("values")) {
@@ -281,7 +281,7 @@ final class AdaptationRuleReader {
         if (!of.has(field)) {
             of.missing(field, "a JSON value");
         }
-        @Nullable Tree tree = of.tree(field);
+        @Nullable SyntaxNode tree = of.tree(field);
         String json = tree == null ? "{}" : json(tree, of.place(field).path());
         if (!field.equals("default")) {
             of.end();
@@ -289,7 +289,7 @@ final class AdaptationRuleReader {
         return json;
     }
 
-    private String json(Tree tree, ConfigPath path) {
+    private String json(SyntaxNode tree, ConfigPath path) {
         return JsonValues.text(tree, path, fields.mistakes());
     }
 

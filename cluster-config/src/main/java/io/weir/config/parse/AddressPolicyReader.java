@@ -18,7 +18,8 @@ final class AddressPolicyReader {
             fields.mistakes().add(fields.place(), "has neither allow nor deny", "at least one of them");
         }
         for (String field : List.of("allow", "deny")) {
-            if (fields.tree(field) instanceof Tree.Sequence list && list.items().isEmpty()) {
+            if (fields.tree(field) instanceof SyntaxNode.Sequence list
+                    && list.items().isEmpty()) {
                 fields.mistake(field, "is empty", "at least one network, or omit the field");
             }
         }

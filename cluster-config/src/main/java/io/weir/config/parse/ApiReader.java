@@ -74,7 +74,7 @@ final class ApiReader {
         });
         if (!fields.has("versions")) {
             fields.missing("versions", VERSIONS);
-        } else if (versions.isEmpty() && fields.tree("versions") instanceof Tree.Sequence) {
+        } else if (versions.isEmpty() && fields.tree("versions") instanceof SyntaxNode.Sequence) {
             fields.mistake("versions", "is empty", "at least one version");
         }
         if (versions.stream().filter(Api.Version::isDefault).count() > 1) {

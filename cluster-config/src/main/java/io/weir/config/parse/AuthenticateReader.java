@@ -5,7 +5,7 @@ import io.weir.config.model.IdentityTemplate;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.Policy.Requirement;
-import io.weir.config.parse.Tree.Scalar;
+import io.weir.config.parse.SyntaxNode.Scalar;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -127,7 +127,7 @@ final class AuthenticateReader {
         private FailureLimitReader() {}
 
         static Optional<FailedLoginLimit> read(MappingReader fields) {
-            Tree tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
+            SyntaxNode tree = fields.renamed("guessing", "failure-limit").tree("failure-limit");
             if (tree == null) {
                 return Optional.of(FailedLoginLimit.DEFAULT);
             }

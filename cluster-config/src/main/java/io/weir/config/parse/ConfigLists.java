@@ -11,7 +11,7 @@ import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ReadContext.NameRegistry;
 import io.weir.config.parse.RevisionReader.ParsedText;
-import io.weir.config.parse.Tree.ListItemSink;
+import io.weir.config.parse.SyntaxNode.ListItemSink;
 import io.weir.config.size.HeapGuard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ final class ConfigLists implements ListItemSink {
     }
 
     @Override
-    public void take(String field, Tree item, ConfigPath path, int offset) {
+    public void take(String field, SyntaxNode item, ConfigPath path, int offset) {
         guard.check();
         while (!leftOut.isEmpty() && leftOut.element().at() <= offset) {
             ParsedText.Run run = leftOut.remove();
@@ -127,7 +127,7 @@ final class ConfigLists implements ListItemSink {
             this.read = read;
         }
 
-        void take(Tree item, ConfigPath path) {
+        void take(SyntaxNode item, ConfigPath path) {
             T value = read.apply(MappingReader.of(reading, item, path, "a mapping"));
             if (value != null) {
                 items.add(value);

@@ -5,8 +5,8 @@ import io.weir.config.model.GatewayConfig.Defaults;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
 import io.weir.config.parse.ReadContext.NameRegistry;
-import io.weir.config.parse.Tree.ListItemSink;
-import io.weir.config.parse.Tree.SyntaxException;
+import io.weir.config.parse.SyntaxNode.ListItemSink;
+import io.weir.config.parse.SyntaxNode.SyntaxException;
 import io.weir.config.parse.UpstreamReader.PathHandlingReader;
 import io.weir.config.size.HeapGuard;
 import java.util.Locale;
@@ -36,7 +36,7 @@ public final class ConfigReader {
 
     static ParseResult read(String text, String fileName, ReadContext reading, ConfigLists lists) {
         Mistakes mistakes = reading.mistakes();
-        Tree tree;
+        SyntaxNode tree;
         try {
             tree = tree(text, fileName, mistakes, lists);
         } catch (SyntaxException e) {
@@ -49,7 +49,7 @@ public final class ConfigReader {
                 : ParseResult.invalid(mistakes.sorted());
     }
 
-    static Tree tree(String text, String fileName, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
+    static SyntaxNode tree(String text, String fileName, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
         if (text.length() > MAX_CHARACTERS) {
             String message = "has " + text.length() + " characters, more than " + MAX_CHARACTERS;
             throw new SyntaxException(Position.START, message);
@@ -59,7 +59,7 @@ public final class ConfigReader {
         return json ? JsonTree.read(text, mistakes, lists) : YamlTree.read(text, mistakes, lists);
     }
 
-    private static GatewayConfig document(ReadContext reading, Tree tree, ConfigLists lists) {
+    private static GatewayConfig document(ReadContext reading, SyntaxNode tree, ConfigLists lists) {
         MappingReader fields = MappingReader.of(reading, tree, ConfigPath.ROOT, "a mapping that begins with weir: 1");
         fields.required("weir", text -> ValueParsers.integer(text, 1, 1), VERSION, 1);
         lists.all.forEach((field, list) -> fields.items(field, "mappings", (item, path) -> {

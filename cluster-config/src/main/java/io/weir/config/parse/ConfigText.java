@@ -2,8 +2,8 @@ package io.weir.config.parse;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
-import io.weir.config.parse.Tree.ListItemSink;
-import io.weir.config.parse.Tree.SyntaxException;
+import io.weir.config.parse.SyntaxNode.ListItemSink;
+import io.weir.config.parse.SyntaxNode.SyntaxException;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -77,17 +77,17 @@ public final class ConfigText {
             }
 
             @Override
-            public void take(String field, Tree item, ConfigPath path, int offset) {
+            public void take(String field, SyntaxNode item, ConfigPath path, int offset) {
                 form.item(field, secrets == Secrets.HIDDEN ? withoutSecrets(field, item) : item);
             }
         };
         try {
-            Tree tree = ConfigReader.tree(text, "", new Mistakes(""), items);
-            if (!(tree instanceof Tree.Mapping root)) {
+            SyntaxNode tree = ConfigReader.tree(text, "", new Mistakes(""), items);
+            if (!(tree instanceof SyntaxNode.Mapping root)) {
                 throw new IllegalArgumentException("the configuration is not a mapping");
             }
             root.entries().forEach((field, entry) -> {
-                if (entry.value() instanceof Tree.Sequence aliased) {
+                if (entry.value() instanceof SyntaxNode.Sequence aliased) {
                     aliased.items().forEach(item -> items.take(field, item, ConfigPath.ROOT, 0));
                 }
             });
@@ -97,44 +97,45 @@ public final class ConfigText {
         }
     }
 
-    private static Tree withoutSecrets(String field, Tree item) {
+    private static SyntaxNode withoutSecrets(String field, SyntaxNode item) {
         return field.equals("consumers")
                 ? with(item, "basic", basic -> with(basic, "password", ConfigText::hidden))
                 : item;
     }
 
-    private static Tree hidden(Tree secret) {
-        return new Tree.Scalar(secret.at(), HIDDEN, Tree.Scalar.Form.TEXT);
+    private static SyntaxNode hidden(SyntaxNode secret) {
+        return new SyntaxNode.Scalar(secret.at(), HIDDEN, SyntaxNode.Scalar.Form.TEXT);
     }
 
-    private static Tree with(Tree tree, String field, UnaryOperator<Tree> change) {
-        if (!(tree instanceof Tree.Mapping mapping) || !mapping.entries().containsKey(field)) {
+    private static SyntaxNode with(SyntaxNode tree, String field, UnaryOperator<SyntaxNode> change) {
+        if (!(tree instanceof SyntaxNode.Mapping mapping) || !mapping.entries().containsKey(field)) {
             return tree;
         }
-        Map<String, Tree.Entry> entries = new LinkedHashMap<>(mapping.entries());
-        entries.computeIfPresent(field, (name, entry) -> new Tree.Entry(entry.keyAt(), change.apply(entry.value())));
-        return new Tree.Mapping(mapping.at(), entries);
+        Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>(mapping.entries());
+        entries.computeIfPresent(
+                field, (name, entry) -> new SyntaxNode.Entry(entry.keyAt(), change.apply(entry.value())));
+        return new SyntaxNode.Mapping(mapping.at(), entries);
     }
 
     /** Writes list items as they are parsed, then the enclosing document. */
     private interface Form {
-        void item(String field, Tree item);
+        void item(String field, SyntaxNode item);
 
         /** @param root with empty lists in place of those whose items were written */
-        String document(Tree.Mapping root);
+        String document(SyntaxNode.Mapping root);
     }
 
     private static final class Json implements Form {
         private final Map<String, StringBuilder> lists = new LinkedHashMap<>();
 
         @Override
-        public void item(String field, Tree item) {
+        public void item(String field, SyntaxNode item) {
             StringBuilder list = lists.computeIfAbsent(field, any -> new StringBuilder());
             write(list.length() == 0 ? list : list.append(','), item);
         }
 
         @Override
-        public String document(Tree.Mapping root) {
+        public String document(SyntaxNode.Mapping root) {
             StringBuilder text = new StringBuilder("{");
             root.entries().forEach((field, entry) -> {
                 quote(text.length() == 1 ? text : text.append(','), field).append(':');
@@ -147,31 +148,32 @@ public final class ConfigText {
             return text.append('}').toString();
         }
 
-        private static void write(StringBuilder text, Tree tree) {
-            if (tree instanceof Tree.Mapping mapping) {
+        private static void write(StringBuilder text, SyntaxNode tree) {
+            if (tree instanceof SyntaxNode.Mapping mapping) {
                 String comma = "";
                 text.append('{');
-                for (Map.Entry<String, Tree.Entry> entry : mapping.entries().entrySet()) {
+                for (Map.Entry<String, SyntaxNode.Entry> entry :
+                        mapping.entries().entrySet()) {
                     quote(text.append(comma), entry.getKey()).append(':');
                     write(text, entry.getValue().value());
                     comma = ",";
                 }
                 text.append('}');
-            } else if (tree instanceof Tree.Sequence sequence) {
+            } else if (tree instanceof SyntaxNode.Sequence sequence) {
                 String comma = "";
                 text.append('[');
-                for (Tree item : sequence.items()) {
+                for (SyntaxNode item : sequence.items()) {
                     write(text.append(comma), item);
                     comma = ",";
                 }
                 text.append(']');
-            } else if (tree instanceof Tree.Scalar scalar) {
+            } else if (tree instanceof SyntaxNode.Scalar scalar) {
                 write(text, scalar);
             }
         }
 
         /** Numbers and booleans that exist only in YAML ({@code 0x10}, {@code yes}) are strings wherever they are valid. */
-        private static void write(StringBuilder text, Tree.Scalar scalar) {
+        private static void write(StringBuilder text, SyntaxNode.Scalar scalar) {
             String word = scalar.text();
             boolean plain =
                     switch (scalar.form()) {
@@ -209,7 +211,7 @@ public final class ConfigText {
         }
 
         @Override
-        public void item(String field, Tree item) {
+        public void item(String field, SyntaxNode item) {
             List<Node> nodes = waiting.computeIfAbsent(field, any -> new ArrayList<>());
             nodes.add(node(item));
             if (nodes.size() == ITEMS_AT_ONCE) {
@@ -226,7 +228,7 @@ public final class ConfigText {
         }
 
         @Override
-        public String document(Tree.Mapping root) {
+        public String document(SyntaxNode.Mapping root) {
             StringBuilder text = new StringBuilder();
             root.entries().forEach((field, entry) -> {
                 List<Node> rest = waiting.getOrDefault(field, List.of());
@@ -251,19 +253,19 @@ public final class ConfigText {
             return text.toString();
         }
 
-        private static Node node(Tree tree) {
-            if (tree instanceof Tree.Mapping mapping) {
+        private static Node node(SyntaxNode tree) {
+            if (tree instanceof SyntaxNode.Mapping mapping) {
                 List<NodeTuple> entries = new ArrayList<>();
                 mapping.entries()
                         .forEach((key, entry) -> entries.add(new NodeTuple(scalar(key, Tag.STR), node(entry.value()))));
                 return new MappingNode(Tag.MAP, entries, DumperOptions.FlowStyle.BLOCK);
             }
-            if (tree instanceof Tree.Sequence sequence) {
+            if (tree instanceof SyntaxNode.Sequence sequence) {
                 return new SequenceNode(
                         Tag.SEQ, sequence.items().stream().map(Block::node).toList(), DumperOptions.FlowStyle.BLOCK);
             }
-            Tree.Scalar scalar = (Tree.Scalar) tree;
-            boolean isText = scalar.form() == Tree.Scalar.Form.TEXT;
+            SyntaxNode.Scalar scalar = (SyntaxNode.Scalar) tree;
+            boolean isText = scalar.form() == SyntaxNode.Scalar.Form.TEXT;
             return scalar(
                     scalar.absent() ? "null" : scalar.text(),
                     isText ? Tag.STR : RESOLVER.resolve(NodeId.scalar, scalar.text(), true));

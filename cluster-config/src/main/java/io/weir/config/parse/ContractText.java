@@ -2,7 +2,7 @@ package io.weir.config.parse;
 
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Tree.SyntaxException;
+import io.weir.config.parse.SyntaxNode.SyntaxException;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,8 +21,8 @@ public final class ContractText {
         try {
             boolean json = fileName.toLowerCase(Locale.ROOT).endsWith(".json")
                     || text.stripLeading().startsWith("{");
-            Tree tree = json ? JsonTree.read(text, mistakes) : YamlTree.read(text, mistakes);
-            if (!(tree instanceof Tree.Mapping)) {
+            SyntaxNode tree = json ? JsonTree.read(text, mistakes) : YamlTree.read(text, mistakes);
+            if (!(tree instanceof SyntaxNode.Mapping)) {
                 mistakes.add(tree.at(), "", "is " + tree.kind(), "a mapping");
             }
             String written = JsonValues.text(tree, ConfigPath.ROOT, mistakes);

@@ -6,8 +6,8 @@ import io.weir.config.model.Api.Adaptation;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ParseResult.Mistake;
-import io.weir.config.parse.Tree.ListItemSink;
-import io.weir.config.parse.Tree.SyntaxException;
+import io.weir.config.parse.SyntaxNode.ListItemSink;
+import io.weir.config.parse.SyntaxNode.SyntaxException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -31,8 +31,8 @@ public final class ExampleFile {
         return mistakes.sorted();
     }
 
-    private static void verify(Adaptation adaptation, Tree tree, Mistakes mistakes) {
-        if (!(tree instanceof Tree.Sequence list)
+    private static void verify(Adaptation adaptation, SyntaxNode tree, Mistakes mistakes) {
+        if (!(tree instanceof SyntaxNode.Sequence list)
                 || list.items().isEmpty()
                 || list.items().size() > MAX) {
             mistakes.add(
@@ -44,7 +44,7 @@ public final class ExampleFile {
         ReadContext reading = ReadContext.of(mistakes, ReadContext.Observer.NONE);
         List<MappingReader> places = new ArrayList<>();
         List<Adaptation.Example> examples = new ArrayList<>();
-        for (Tree item : list.items()) {
+        for (SyntaxNode item : list.items()) {
             examples.add(AdaptationReader.example(reading, item, ConfigPath.ROOT.item(examples.size()), places));
         }
         if (mistakes.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.weir.config.parse;
 
-import io.weir.config.parse.Tree.Scalar;
+import io.weir.config.parse.SyntaxNode.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -37,7 +37,7 @@ public final class JsonValues {
     }
 
     /** As JSON on one line, members in their order. */
-    public static String text(Tree tree, ConfigPath path, Mistakes mistakes) {
+    public static String text(SyntaxNode tree, ConfigPath path, Mistakes mistakes) {
         try {
             return MAPPER.writeValueAsString(new JsonValues(mistakes).value(tree, path));
         } catch (JsonProcessingException e) {
@@ -63,23 +63,23 @@ public final class JsonValues {
         node.forEach(child -> texts(child, texts));
     }
 
-    private JsonNode value(Tree tree, ConfigPath path) {
-        if (tree instanceof Tree.Mapping mapping) {
+    private JsonNode value(SyntaxNode tree, ConfigPath path) {
+        if (tree instanceof SyntaxNode.Mapping mapping) {
             ObjectNode object = NODES.objectNode();
             mapping.entries().forEach((name, entry) -> object.set(name, value(entry.value(), path.field(name))));
             return object;
         }
-        if (tree instanceof Tree.Sequence sequence) {
+        if (tree instanceof SyntaxNode.Sequence sequence) {
             ArrayNode array = NODES.arrayNode(sequence.items().size());
-            for (Tree item : sequence.items()) {
+            for (SyntaxNode item : sequence.items()) {
                 array.add(value(item, path.item(array.size())));
             }
             return array;
         }
-        return value((Tree.Scalar) tree, path);
+        return value((SyntaxNode.Scalar) tree, path);
     }
 
-    private JsonNode value(Tree.Scalar scalar, ConfigPath path) {
+    private JsonNode value(SyntaxNode.Scalar scalar, ConfigPath path) {
         return switch (scalar.form()) {
             case TEXT -> NODES.textNode(scalar.text());
             case NOTHING -> NODES.nullNode();
@@ -88,7 +88,7 @@ public final class JsonValues {
         };
     }
 
-    private JsonNode truth(Tree.Scalar scalar, ConfigPath path) {
+    private JsonNode truth(SyntaxNode.Scalar scalar, ConfigPath path) {
         boolean yes = scalar.text().equals("true");
         if (!yes && !scalar.text().equals("false")) {
             mistakes.add(
@@ -97,7 +97,7 @@ public final class JsonValues {
         return NODES.booleanNode(yes);
     }
 
-    private JsonNode number(Tree.Scalar scalar, ConfigPath path) {
+    private JsonNode number(SyntaxNode.Scalar scalar, ConfigPath path) {
         String text = scalar.text();
         if (!NUMBER.matcher(text).matches()) {
             mistakes.add(

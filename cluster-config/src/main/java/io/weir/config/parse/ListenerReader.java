@@ -128,7 +128,7 @@ final class ListenerReader {
             if (!fields.has("to") && !fields.has("sni")) {
                 fields.missing("to", "the name of an upstream, or sni");
             } else if (fields.has("sni")
-                    && fields.tree("sni") instanceof Tree.Mapping map
+                    && fields.tree("sni") instanceof SyntaxNode.Mapping map
                     && map.entries().isEmpty()) {
                 fields.mistake("sni", "has no names", SNI);
             }

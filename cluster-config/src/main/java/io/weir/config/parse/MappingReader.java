@@ -2,10 +2,10 @@ package io.weir.config.parse;
 
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ConfigLocation.ConfigPath;
-import io.weir.config.parse.Tree.Entry;
-import io.weir.config.parse.Tree.Mapping;
-import io.weir.config.parse.Tree.Scalar;
-import io.weir.config.parse.Tree.Sequence;
+import io.weir.config.parse.SyntaxNode.Entry;
+import io.weir.config.parse.SyntaxNode.Mapping;
+import io.weir.config.parse.SyntaxNode.Scalar;
+import io.weir.config.parse.SyntaxNode.Sequence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public final class MappingReader {
     }
 
     /** Anything but a mapping is reported and then treated as an empty mapping. */
-    static MappingReader of(ReadContext reading, Tree tree, ConfigPath path, String expected) {
+    static MappingReader of(ReadContext reading, SyntaxNode tree, ConfigPath path, String expected) {
         if (tree instanceof Mapping mapping) {
             return new MappingReader(reading, mapping, path);
         }
@@ -112,7 +112,7 @@ public final class MappingReader {
 
     /** The field's value, or null if it is absent or empty. An empty value is reported. */
     @Nullable
-    public Tree tree(String field) {
+    public SyntaxNode tree(String field) {
         known.add(field);
         Entry entry = entry(field);
         if (entry == null) {
@@ -128,7 +128,7 @@ public final class MappingReader {
 
     /** The field's value, including an explicit {@code null} node; null if the field is absent. */
     @Nullable
-    public Tree json(String field) {
+    public SyntaxNode json(String field) {
         known.add(field);
         Entry entry = entry(field);
         return entry == null ? null : entry.value();
@@ -136,7 +136,7 @@ public final class MappingReader {
 
     /** A scalar converted by {@code parse}, which returns empty for invalid input. */
     public <T> Optional<T> value(String field, Function<String, Optional<T>> parse, String expected) {
-        Tree tree = tree(field);
+        SyntaxNode tree = tree(field);
         if (tree == null) {
             return Optional.empty();
         }
@@ -176,8 +176,8 @@ public final class MappingReader {
     }
 
     /** The items under {@code field}, which must be a list; none if it is not there. */
-    public <T> List<T> items(String field, String expected, BiFunction<Tree, ConfigPath, T> read) {
-        Tree tree = tree(field);
+    public <T> List<T> items(String field, String expected, BiFunction<SyntaxNode, ConfigPath, T> read) {
+        SyntaxNode tree = tree(field);
         if (tree == null) {
             return List.of();
         }
@@ -186,7 +186,7 @@ public final class MappingReader {
             return List.of();
         }
         List<T> items = new ArrayList<>(sequence.items().size());
-        for (Tree item : sequence.items()) {
+        for (SyntaxNode item : sequence.items()) {
             items.add(read.apply(item, at(field).item(items.size())));
         }
         return items;
@@ -221,7 +221,7 @@ public final class MappingReader {
 
     /** Visits the scalar entries of the mapping under {@code field}, in order. */
     public void pairs(String field, String expected, PairReader read) {
-        Tree tree = tree(field);
+        SyntaxNode tree = tree(field);
         if (tree == null) {
             return;
         }
@@ -268,7 +268,7 @@ public final class MappingReader {
     }
 
     /** Reads a mapping that is written here, or {@code file:PATH}. */
-    public JsonSource jsonSource(String field, Tree tree) {
+    public JsonSource jsonSource(String field, SyntaxNode tree) {
         if (tree instanceof Mapping) {
             return new JsonSource.Inline(JsonValues.text(tree, place(field).path(), mistakes()));
         }
@@ -282,7 +282,7 @@ public final class MappingReader {
     }
 
     /** The mapping at an item of a list. */
-    public MappingReader item(Tree tree, ConfigPath at, String expected) {
+    public MappingReader item(SyntaxNode tree, ConfigPath at, String expected) {
         return of(reading, tree, at, expected);
     }
 

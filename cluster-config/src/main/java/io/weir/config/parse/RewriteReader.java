@@ -93,7 +93,7 @@ public final class RewriteReader {
 
     /** One mapping, or a list of them. */
     private static List<AnswerEdits> answers(MappingReader fields) {
-        if (fields.tree("response") instanceof Tree.Sequence) {
+        if (fields.tree("response") instanceof SyntaxNode.Sequence) {
             if (fields.isEmptyList("response")) {
                 fields.mistake("response", "is empty", "at least one rule");
             }

@@ -86,8 +86,8 @@ final class RouteReader {
 
     /** Reads a path pattern, with a specific error message. */
     static String path(MappingReader fields, String field, String normal) {
-        Tree tree = fields.tree(field);
-        if (!(tree instanceof Tree.Scalar scalar)) {
+        SyntaxNode tree = fields.tree(field);
+        if (!(tree instanceof SyntaxNode.Scalar scalar)) {
             if (tree != null) {
                 fields.mistake(field, "is " + tree.kind(), PathPattern.EXPECTED);
             }
@@ -132,7 +132,7 @@ final class RouteReader {
     private static List<Match.FieldMatch> fieldMatches(
             MappingReader fields, String field, String expected, Function<String, Optional<String>> name) {
         List<Match.FieldMatch> matches = new ArrayList<>();
-        if (fields.tree(field) instanceof Tree.Mapping) {
+        if (fields.tree(field) instanceof SyntaxNode.Mapping) {
             fields.pairs(field, FIELD_MATCH, (key, value, place) -> {
                 if (name.apply(key).isEmpty()) {
                     fields.mistakes().add(place, "\"" + key + "\" is not a name", expected);
@@ -141,7 +141,7 @@ final class RouteReader {
             });
         } else {
             matches.addAll(fields.items(field, FIELD_MATCH, (item, path) -> {
-                if (item instanceof Tree.Scalar scalar) {
+                if (item instanceof SyntaxNode.Scalar scalar) {
                     if (name.apply(scalar.text()).isEmpty()) {
                         fields.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), expected);
                     }
@@ -194,8 +194,8 @@ final class RouteReader {
         /** {@code to}: one upstream, or several by weight. */
         static Action.Forward forward(MappingReader fields) {
             ReadContext reading = fields.reading();
-            Tree tree = fields.tree("to");
-            if (tree instanceof Tree.Scalar scalar) {
+            SyntaxNode tree = fields.tree("to");
+            if (tree instanceof SyntaxNode.Scalar scalar) {
                 reading.names().use(NameRegistry.Kind.UPSTREAM, scalar.text(), fields.place("to"));
                 return new Action.Forward(List.of(new Action.Target(scalar.text(), 1)));
             }
@@ -205,7 +205,7 @@ final class RouteReader {
             }
             Set<String> seen = new HashSet<>();
             List<Action.Target> targets = fields.items("to", TO, (item, path) -> target(reading, item, path, seen));
-            if (tree instanceof Tree.Sequence
+            if (tree instanceof SyntaxNode.Sequence
                     && targets.stream().mapToInt(Action.Target::weight).sum() == 0) {
                 fields.mistake("to", "has no target with a weight above 0", "at least one");
             }
@@ -215,7 +215,7 @@ final class RouteReader {
             return new Action.Forward(targets);
         }
 
-        private static Action.Target target(ReadContext reading, Tree item, ConfigPath path, Set<String> seen) {
+        private static Action.Target target(ReadContext reading, SyntaxNode item, ConfigPath path, Set<String> seen) {
             MappingReader fields =
                     MappingReader.of(reading, item, path, "a mapping such as { upstream: orders, weight: 95 }");
             String upstream = fields.required("upstream", ValueParsers::name, "an upstream's name", "");

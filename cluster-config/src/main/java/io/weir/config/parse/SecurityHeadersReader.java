@@ -96,7 +96,7 @@ final class SecurityHeadersReader {
             String message = "is also set in content-security-policy (frame-ancestors)";
             fields.mistake("frames", message, "one of the two");
         }
-        if (frames.isEmpty() && fields.tree("frames") instanceof Tree.Sequence) {
+        if (frames.isEmpty() && fields.tree("frames") instanceof SyntaxNode.Sequence) {
             fields.mistake("frames", "is empty", FRAMES);
         }
         return frames;

@@ -95,15 +95,15 @@ final class UpstreamReader {
         });
         if (!fields.has("endpoints")) {
             fields.missing("endpoints", "a list of " + ValueParsers.ADDRESS);
-        } else if (endpoints.isEmpty() && fields.tree("endpoints") instanceof Tree.Sequence) {
+        } else if (endpoints.isEmpty() && fields.tree("endpoints") instanceof SyntaxNode.Sequence) {
             fields.mistake("endpoints", "is empty", "at least one endpoint");
         }
         return endpoints;
     }
 
-    private static Endpoint endpoint(ReadContext reading, Tree item, ConfigPath path) {
+    private static Endpoint endpoint(ReadContext reading, SyntaxNode item, ConfigPath path) {
         HostPort none = new HostPort("", 0);
-        if (item instanceof Tree.Scalar scalar) {
+        if (item instanceof SyntaxNode.Scalar scalar) {
             Optional<HostPort> address = ValueParsers.hostPort(scalar.text(), 1);
             if (address.isEmpty()) {
                 reading.mistakes().add(new ConfigLocation(item.at(), path), "is " + item.kind(), ValueParsers.ADDRESS);
@@ -119,11 +119,11 @@ final class UpstreamReader {
     }
 
     private static Balance balance(MappingReader fields) {
-        Tree tree = fields.tree("balance");
+        SyntaxNode tree = fields.tree("balance");
         if (tree == null) {
             return Balance.ROUND_ROBIN;
         }
-        if (tree instanceof Tree.Mapping) {
+        if (tree instanceof SyntaxNode.Mapping) {
             MappingReader hash = fields.child("balance", BALANCE).orElseThrow();
             Optional<RequestKey> key = upstreamKey(hash, "hash");
             if (!hash.has("hash")) {

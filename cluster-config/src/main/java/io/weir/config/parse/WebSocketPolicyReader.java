@@ -14,7 +14,7 @@ final class WebSocketPolicyReader {
 
     /** Empty if the policy is of another kind. */
     static Optional<WebSocketPolicy> read(String name, MappingReader fields) {
-        if (!(fields.tree("websocket") instanceof Tree.Scalar word)) {
+        if (!(fields.tree("websocket") instanceof SyntaxNode.Scalar word)) {
             return fields.child("websocket", EXPECTED).map(policy -> bounds(name, policy));
         }
         if (!word.text().equals("false")) {

@@ -2,8 +2,8 @@ package io.weir.config.parse;
 
 import io.weir.config.parse.ConfigLocation.ConfigPath;
 import io.weir.config.parse.ConfigLocation.Position;
-import io.weir.config.parse.Tree.ListItemSink;
-import io.weir.config.parse.Tree.SyntaxException;
+import io.weir.config.parse.SyntaxNode.ListItemSink;
+import io.weir.config.parse.SyntaxNode.SyntaxException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Parses YAML into a {@link Tree}. Uses only parser events, so tags cannot instantiate objects. Aliases share their
+ * Parses YAML into a {@link SyntaxNode}. Uses only parser events, so tags cannot instantiate objects. Aliases share their
  * target but count as expanded, so that a small text cannot become a huge configuration.
  */
 final class YamlTree {
@@ -46,7 +46,7 @@ final class YamlTree {
      * @param value null while it is still being parsed
      * @param nodes its size with aliases expanded
      */
-    private record Anchored(@Nullable Tree value, int nodes) {}
+    private record Anchored(@Nullable SyntaxNode value, int nodes) {}
 
     private YamlTree(Iterator<Event> events, Mistakes mistakes, ListItemSink lists) {
         this.events = events;
@@ -55,12 +55,12 @@ final class YamlTree {
     }
 
     /** Duplicate keys go to {@code mistakes}; the first one counts. */
-    static Tree read(String text, Mistakes mistakes) throws SyntaxException {
+    static SyntaxNode read(String text, Mistakes mistakes) throws SyntaxException {
         return read(text, mistakes, ListItemSink.NONE);
     }
 
     /** @param lists receives the items of top-level lists */
-    static Tree read(String text, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
+    static SyntaxNode read(String text, Mistakes mistakes, ListItemSink lists) throws SyntaxException {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(ConfigReader.MAX_CHARACTERS);
         options.setProcessComments(false);
@@ -77,12 +77,12 @@ final class YamlTree {
         }
     }
 
-    private Tree document() throws SyntaxException {
+    private SyntaxNode document() throws SyntaxException {
         events.next(); // the stream's start
         if (!events.next().is(Event.ID.DocumentStart)) {
-            return new Tree.Scalar(Position.START, "", Tree.Scalar.Form.NOTHING);
+            return new SyntaxNode.Scalar(Position.START, "", SyntaxNode.Scalar.Form.NOTHING);
         }
-        Tree tree = value(events.next(), ConfigPath.ROOT, 0);
+        SyntaxNode tree = value(events.next(), ConfigPath.ROOT, 0);
         events.next(); // the document's end
         Event next = events.next();
         if (!next.is(Event.ID.StreamEnd)) {
@@ -91,7 +91,7 @@ final class YamlTree {
         return tree;
     }
 
-    private Tree value(Event event, ConfigPath path, int depth) throws SyntaxException {
+    private SyntaxNode value(Event event, ConfigPath path, int depth) throws SyntaxException {
         if (event instanceof AliasEvent alias) {
             return aliased(alias);
         }
@@ -105,18 +105,18 @@ final class YamlTree {
             anchors.put(anchor, new Anchored(null, 0));
             lists.anchor();
         }
-        Tree tree;
+        SyntaxNode tree;
         if (event.is(Event.ID.MappingStart)) {
             tree = mapping(event, path, depth);
         } else if (event.is(Event.ID.SequenceStart)) {
-            List<Tree> items = new ArrayList<>();
+            List<SyntaxNode> items = new ArrayList<>();
             for (Event item = events.next(); !item.is(Event.ID.SequenceEnd); item = events.next()) {
                 items.add(value(item, path.item(items.size()), depth + 1));
             }
-            tree = new Tree.Sequence(at(event.getStartMark()), items);
+            tree = new SyntaxNode.Sequence(at(event.getStartMark()), items);
         } else {
             ScalarEvent scalar = (ScalarEvent) event;
-            tree = new Tree.Scalar(at(event.getStartMark()), scalar.getValue(), form(scalar));
+            tree = new SyntaxNode.Scalar(at(event.getStartMark()), scalar.getValue(), form(scalar));
         }
         if (anchor != null) {
             anchors.put(anchor, new Anchored(tree, nodes - before));
@@ -124,7 +124,7 @@ final class YamlTree {
         return tree;
     }
 
-    private Tree aliased(AliasEvent alias) throws SyntaxException {
+    private SyntaxNode aliased(AliasEvent alias) throws SyntaxException {
         Anchored anchored = anchors.get(alias.getAnchor());
         if (anchored == null) {
             throw new SyntaxException(at(alias.getStartMark()), "found undefined alias " + alias.getAnchor());
@@ -144,29 +144,31 @@ final class YamlTree {
     }
 
     /** Dates are strings, as in JSON. */
-    private Tree.Scalar.Form form(ScalarEvent scalar) {
+    private SyntaxNode.Scalar.Form form(ScalarEvent scalar) {
         String named = scalar.getTag();
         Tag tag = named == null || named.equals("!")
                 ? resolver.resolve(
                         NodeId.scalar, scalar.getValue(), scalar.getImplicit().canOmitTagInPlainScalar())
                 : new Tag(named);
         if (Tag.NULL.equals(tag)) {
-            return Tree.Scalar.Form.NOTHING;
+            return SyntaxNode.Scalar.Form.NOTHING;
         }
         if (Tag.BOOL.equals(tag)) {
-            return Tree.Scalar.Form.TRUTH;
+            return SyntaxNode.Scalar.Form.TRUTH;
         }
-        return Tag.INT.equals(tag) || Tag.FLOAT.equals(tag) ? Tree.Scalar.Form.NUMBER : Tree.Scalar.Form.TEXT;
+        return Tag.INT.equals(tag) || Tag.FLOAT.equals(tag)
+                ? SyntaxNode.Scalar.Form.NUMBER
+                : SyntaxNode.Scalar.Form.TEXT;
     }
 
-    private Tree mapping(Event start, ConfigPath path, int depth) throws SyntaxException {
-        Map<String, Tree.Entry> entries = new LinkedHashMap<>();
+    private SyntaxNode mapping(Event start, ConfigPath path, int depth) throws SyntaxException {
+        Map<String, SyntaxNode.Entry> entries = new LinkedHashMap<>();
         for (Event event = events.next(); !event.is(Event.ID.MappingEnd); event = events.next()) {
             Position keyAt = at(event.getStartMark());
             int before = nodes;
-            Tree name = value(event, path, depth + 1);
+            SyntaxNode name = value(event, path, depth + 1);
             nodes = before;
-            if (!(name instanceof Tree.Scalar key)) {
+            if (!(name instanceof SyntaxNode.Scalar key)) {
                 mistakes.add(new ConfigLocation(keyAt, path), "a key must be a scalar", "a field's name");
                 value(events.next(), path, depth + 1);
                 continue;
@@ -178,8 +180,8 @@ final class YamlTree {
                     && ((NodeEvent) next).getAnchor() == null
                     && !entries.containsKey(key.text())
                     && lists.takes(key.text());
-            Tree value = streamed ? items(next, key.text(), field) : value(next, field, depth + 1);
-            Tree.Entry first = entries.putIfAbsent(key.text(), new Tree.Entry(keyAt, value));
+            SyntaxNode value = streamed ? items(next, key.text(), field) : value(next, field, depth + 1);
+            SyntaxNode.Entry first = entries.putIfAbsent(key.text(), new SyntaxNode.Entry(keyAt, value));
             if (first != null) {
                 mistakes.add(
                         new ConfigLocation(keyAt, field),
@@ -188,17 +190,17 @@ final class YamlTree {
                         "each field once");
             }
         }
-        return new Tree.Mapping(at(start.getStartMark()), entries);
+        return new SyntaxNode.Mapping(at(start.getStartMark()), entries);
     }
 
     /** Streams the items of a list. */
-    private Tree items(Event start, String key, ConfigPath path) throws SyntaxException {
+    private SyntaxNode items(Event start, String key, ConfigPath path) throws SyntaxException {
         int index = 0;
         for (Event event = events.next(); !event.is(Event.ID.SequenceEnd); event = events.next()) {
             ConfigPath item = path.item(index++);
             lists.take(key, value(event, item, 2), item, event.getStartMark().getIndex());
         }
-        return new Tree.Sequence(at(start.getStartMark()), List.of());
+        return new SyntaxNode.Sequence(at(start.getStartMark()), List.of());
     }
 
     private static Position at(Mark mark) {

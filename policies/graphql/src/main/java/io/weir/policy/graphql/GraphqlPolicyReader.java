@@ -4,7 +4,7 @@ import io.weir.config.model.JsonSource;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
-import io.weir.config.parse.Tree;
+import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.ValueParsers;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,7 +57,7 @@ final class GraphqlPolicyReader {
     }
 
     private static GraphqlPolicy.Persisted persisted(MappingReader fields) {
-        Tree queries = fields.tree("queries");
+        SyntaxNode queries = fields.tree("queries");
         if (queries == null) {
             fields.missing("queries", SOURCE);
         }

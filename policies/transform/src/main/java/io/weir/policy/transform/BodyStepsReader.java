@@ -10,9 +10,9 @@ import io.weir.config.parse.JsonValues;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.Mistakes;
 import io.weir.config.parse.RewriteReader;
+import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.TemplateReader;
 import io.weir.config.parse.TemplateText;
-import io.weir.config.parse.Tree;
 import io.weir.config.parse.ValueParsers;
 import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.Transform.BodySteps.Edit;
@@ -70,32 +70,32 @@ final class BodyStepsReader {
     }
 
     private static Optional<Edit> merge(MappingReader fields) {
-        Tree tree = fields.json("merge");
+        SyntaxNode tree = fields.json("merge");
         if (tree == null) {
             return Optional.empty();
         }
-        if (!(tree instanceof Tree.Mapping)) {
+        if (!(tree instanceof SyntaxNode.Mapping)) {
             fields.mistake("merge", "is " + tree.kind(), "a mapping such as { debug: null }");
         }
         return Optional.of(new BodySteps.Merge(text(fields, "merge", tree)));
     }
 
     /** Returns single-line JSON and reports invalid templates in it. */
-    static String text(MappingReader fields, String field, Tree tree) {
+    static String text(MappingReader fields, String field, SyntaxNode tree) {
         Mistakes mistakes = fields.mistakes();
         ConfigPath path = fields.place(field).path();
         templates(mistakes, tree, path);
         return JsonValues.text(tree, path, mistakes);
     }
 
-    private static void templates(Mistakes mistakes, Tree tree, ConfigPath path) {
-        if (tree instanceof Tree.Mapping mapping) {
+    private static void templates(Mistakes mistakes, SyntaxNode tree, ConfigPath path) {
+        if (tree instanceof SyntaxNode.Mapping mapping) {
             mapping.entries().forEach((name, entry) -> templates(mistakes, entry.value(), path.field(name)));
-        } else if (tree instanceof Tree.Sequence sequence) {
+        } else if (tree instanceof SyntaxNode.Sequence sequence) {
             for (int i = 0; i < sequence.items().size(); i++) {
                 templates(mistakes, sequence.items().get(i), path.item(i));
             }
-        } else if (tree instanceof Tree.Scalar scalar && scalar.form() == Tree.Scalar.Form.TEXT) {
+        } else if (tree instanceof SyntaxNode.Scalar scalar && scalar.form() == SyntaxNode.Scalar.Form.TEXT) {
             TemplateReader.read(mistakes, new ConfigLocation(tree.at(), path), scalar.text(), false);
         }
     }
@@ -173,7 +173,7 @@ final class BodyStepsReader {
                 fields.missing("path", POINTER);
             }
             Optional<String> from = pointer(fields, "from");
-            Tree tree = fields.json("value");
+            SyntaxNode tree = fields.json("value");
             Optional<String> value = Optional.ofNullable(tree).map(json -> BodyStepsReader.text(fields, "value", json));
             fields.end();
             if (fields.has("op")) {

@@ -4,7 +4,7 @@ import io.weir.config.json.JsonLimits;
 import io.weir.config.parse.MappingReader;
 import io.weir.config.parse.MappingReader.NumberFields;
 import io.weir.config.parse.Mistakes;
-import io.weir.config.parse.Tree;
+import io.weir.config.parse.SyntaxNode;
 import io.weir.config.parse.ValueParsers;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +88,7 @@ final class ValidateReader {
         return fields.value("formats", ValueParsers::bool, ValueParsers.TRUTH).orElse(false);
     }
 
-    private static Validation.OpenApi openApi(MappingReader fields, Tree tree) {
+    private static Validation.OpenApi openApi(MappingReader fields, SyntaxNode tree) {
         return new Validation.OpenApi(
                 fields.jsonSource("openapi", tree),
                 fields.value("base-path", ValidateReader::basePath, "a path such as /v1, without a slash at its end"),

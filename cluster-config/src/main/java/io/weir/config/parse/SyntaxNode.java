@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A syntax tree of mappings, sequences and scalars with positions. Duplicate keys are already removed. */
-public sealed interface Tree {
+public sealed interface SyntaxNode {
     Position at();
 
     /** A description for error messages. */
@@ -19,7 +19,7 @@ public sealed interface Tree {
     }
 
     /** Keys in the order of the text. */
-    record Mapping(Position at, Map<String, Entry> entries) implements Tree {
+    record Mapping(Position at, Map<String, Entry> entries) implements SyntaxNode {
         @Override
         public String kind() {
             return "a mapping";
@@ -27,9 +27,9 @@ public sealed interface Tree {
     }
 
     /** A value and the position of its key. */
-    record Entry(Position keyAt, Tree value) {}
+    record Entry(Position keyAt, SyntaxNode value) {}
 
-    record Sequence(Position at, List<Tree> items) implements Tree {
+    record Sequence(Position at, List<SyntaxNode> items) implements SyntaxNode {
         @Override
         public String kind() {
             return "a list";
@@ -37,7 +37,7 @@ public sealed interface Tree {
     }
 
     /** A scalar. Most readers use only its text; {@link JsonValues} also uses its form. */
-    record Scalar(Position at, String text, Form form) implements Tree {
+    record Scalar(Position at, String text, Form form) implements SyntaxNode {
         /** The type implied by YAML or JSON syntax. */
         public enum Form {
             TEXT,
@@ -94,7 +94,7 @@ public sealed interface Tree {
             }
 
             @Override
-            public void take(String field, Tree item, ConfigPath path, int offset) {
+            public void take(String field, SyntaxNode item, ConfigPath path, int offset) {
                 throw new IllegalStateException(field);
             }
         };
@@ -110,6 +110,6 @@ public sealed interface Tree {
          *
          * @param offset where the item begins in the text, in characters
          */
-        void take(String field, Tree item, ConfigPath path, int offset);
+        void take(String field, SyntaxNode item, ConfigPath path, int offset);
     }
 }
