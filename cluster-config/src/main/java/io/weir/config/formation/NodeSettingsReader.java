@@ -8,7 +8,7 @@ import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.HostPort;
 import io.weir.config.parse.Quantities;
-import io.weir.config.parse.WebAddresses;
+import io.weir.config.parse.ServerUrls;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -294,7 +294,7 @@ public final class NodeSettingsReader {
                 Optional<String> issuer =
                         reader.value(KEY + "issuer", AdminSettings::text, "the issuer exactly as in its tokens");
                 List<String> audience = AdminSettings.texts(reader, KEY + "audience", "the audience of the tokens");
-                Optional<URI> jwks = reader.value(KEY + "jwks", WebAddresses::secure, WebAddresses.SECURE);
+                Optional<URI> jwks = reader.value(KEY + "jwks", ServerUrls::secure, ServerUrls.SECURE);
                 Optional<Path> trust = reader.value(KEY + "trust", NodeSettingsReader::path, "a PEM file");
                 Optional<String> name = reader.value(KEY + "name-claim", AdminSettings::text, CLAIM);
                 Optional<String> role = reader.value(KEY + "role-claim", AdminSettings::text, CLAIM);
@@ -325,8 +325,8 @@ public final class NodeSettingsReader {
                     problems.add(
                             KEY + "viewers: is missing, as are operators and admins (expected at least one of them)");
                 }
-                if (jwks.isEmpty() && WebAddresses.secure(issuer).isEmpty()) {
-                    problems.add(KEY + "issuer: cannot be used for key discovery (expected " + WebAddresses.SECURE
+                if (jwks.isEmpty() && ServerUrls.secure(issuer).isEmpty()) {
+                    problems.add(KEY + "issuer: cannot be used for key discovery (expected " + ServerUrls.SECURE
                             + ", or " + KEY + "jwks as well)");
                 }
             }

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import io.weir.config.parse.Quantities;
-import io.weir.config.parse.WebAddresses;
+import io.weir.config.parse.ServerUrls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +130,7 @@ final class SettingReader {
     }
 
     private void problem(ConfigValue value, String key, String message, String expected) {
-        problems.add(value.origin().description() + ": " + key + ": " + WebAddresses.redactUserInfo(message)
+        problems.add(value.origin().description() + ": " + key + ": " + ServerUrls.redactUserInfo(message)
                 + " (expected " + expected + ")");
     }
 }

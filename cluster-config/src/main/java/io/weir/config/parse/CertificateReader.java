@@ -61,7 +61,7 @@ final class CertificateReader {
 
         static Acme read(MappingReader fields) {
             Acme acme = new Acme(
-                    fields.required("directory", WebAddresses::secure, WebAddresses.SECURE, NOWHERE),
+                    fields.required("directory", ServerUrls::secure, ServerUrls.SECURE, NOWHERE),
                     hosts(fields),
                     fields.value("contact", AcmeReader::contact, CONTACT),
                     fields.value("challenge", AcmeReader::challenge, "http-01 or tls-alpn-01")

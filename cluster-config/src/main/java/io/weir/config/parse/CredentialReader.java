@@ -166,7 +166,7 @@ final class CredentialReader {
         static Optional<Credential> read(MappingReader fields) {
             List<String> asked = fields.words("copy-request-headers", FIELDS, ForwardAuthReader::field);
             Credential read = new Credential.ForwardAuth(
-                    fields.required("url", WebAddresses::any, WebAddresses.ANY, NOWHERE),
+                    fields.required("url", ServerUrls::any, ServerUrls.ANY, NOWHERE),
                     fields.has("copy-request-headers") ? asked : REQUEST_FIELDS,
                     fields.words("copy-response-headers", FIELDS, HeaderEditTarget::addableHeader),
                     fields.value("consumer-header", ForwardAuthReader::field, ValueParsers.FIELD),
@@ -210,7 +210,7 @@ final class CredentialReader {
 
         static Optional<Credential> read(MappingReader fields) {
             Credential read = new Credential.Introspection(
-                    fields.required("endpoint", WebAddresses::secure, WebAddresses.SECURE, NOWHERE),
+                    fields.required("endpoint", ServerUrls::secure, ServerUrls.SECURE, NOWHERE),
                     fields.required(
                             "client-id",
                             ValueParsers::nonEmptyHeaderValue,

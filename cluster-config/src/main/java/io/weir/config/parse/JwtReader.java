@@ -49,7 +49,7 @@ final class JwtReader {
     }
 
     private static TokenKeys keys(MappingReader fields, String issuer) {
-        Optional<URI> document = fields.value("discovery", WebAddresses::secure, WebAddresses.SECURE);
+        Optional<URI> document = fields.value("discovery", ServerUrls::secure, ServerUrls.SECURE);
         Optional<SecretRef> trust = fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET);
         Optional<TokenKeys> listed = fields.value("jwks", text -> published(text, trust), KEYS);
         Optional<TokenKeys> secret = fields.value("secret", ValueParsers::secretRef, ValueParsers.SECRET)
@@ -58,7 +58,7 @@ final class JwtReader {
         if (ways > 1) {
             fields.mistakes().add(fields.place(), "has more than one key source", "one of discovery, jwks, secret");
         }
-        if (ways == 0 && !issuer.isEmpty() && WebAddresses.secure(issuer).isEmpty()) {
+        if (ways == 0 && !issuer.isEmpty() && ServerUrls.secure(issuer).isEmpty()) {
             fields.mistake(
                     "issuer", "cannot be used for key discovery", "an https URL, or discovery, jwks or secret as well");
         }
@@ -71,7 +71,7 @@ final class JwtReader {
 
     private static Optional<TokenKeys> published(String text, Optional<SecretRef> trust) {
         Optional<TokenKeys> kept = ValueParsers.secretRef(text).map(TokenKeys.Kept::new);
-        return kept.or(() -> WebAddresses.secure(text).map(uri -> new TokenKeys.Published(uri, trust)));
+        return kept.or(() -> ServerUrls.secure(text).map(uri -> new TokenKeys.Published(uri, trust)));
     }
 
     /** The algorithms must match the key type: public key or shared secret. */

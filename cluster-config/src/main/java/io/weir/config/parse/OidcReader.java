@@ -44,10 +44,10 @@ final class OidcReader {
     private OidcReader() {}
 
     static Optional<Credential> read(MappingReader fields) {
-        String issuer = fields.required(
-                "issuer", text -> WebAddresses.secure(text).map(URI::toString), WebAddresses.SECURE, "");
+        String issuer =
+                fields.required("issuer", text -> ServerUrls.secure(text).map(URI::toString), ServerUrls.SECURE, "");
         TokenKeys.Discovered keys = new TokenKeys.Discovered(
-                fields.value("discovery", WebAddresses::secure, WebAddresses.SECURE),
+                fields.value("discovery", ServerUrls::secure, ServerUrls.SECURE),
                 fields.value("trust", ValueParsers::secretRef, ValueParsers.SECRET));
         Credential.Oidc oidc = new Credential.Oidc(
                 issuer,
@@ -145,6 +145,6 @@ final class OidcReader {
     }
 
     private static Optional<URI> base(String text) {
-        return WebAddresses.any(text).filter(uri -> uri.getRawPath().isEmpty() && uri.getRawQuery() == null);
+        return ServerUrls.any(text).filter(uri -> uri.getRawPath().isEmpty() && uri.getRawQuery() == null);
     }
 }

@@ -54,7 +54,7 @@ public record ParseResult(Optional<GatewayConfig> document, List<Mistake> mistak
     public record Mistake(String file, int line, int column, String path, String message, String expected) {
         /** Redacts passwords in URLs. */
         public Mistake {
-            message = WebAddresses.redactUserInfo(message);
+            message = ServerUrls.redactUserInfo(message);
         }
 
         /** {@code file:line:column: path: message (expected ...)}. */

@@ -6,11 +6,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Parses the URLs of external servers. */
-public final class WebAddresses {
+public final class ServerUrls {
     public static final String SECURE = "an https URL (http on loopback), without user, fragment or query";
     static final String ANY = "an http or https URL, without user or fragment";
 
-    private WebAddresses() {}
+    private ServerUrls() {}
 
     /** For traffic that needs integrity, such as keys and logins. */
     public static Optional<URI> secure(String text) {
