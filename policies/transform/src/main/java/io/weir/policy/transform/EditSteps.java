@@ -12,7 +12,7 @@ import io.weir.policy.transform.Transform.BodySteps;
 import io.weir.policy.transform.Transform.BodySteps.Step;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.projection.Projection;
-import io.weir.policy.transform.projection.Projection.ProjectionFault;
+import io.weir.policy.transform.projection.Projection.ProjectionException;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +138,7 @@ final class EditSteps {
         public JsonNode edit(JsonNode tree) throws BodyFault {
             try {
                 return projection.project(tree, most, deepest);
-            } catch (ProjectionFault e) {
+            } catch (ProjectionException e) {
                 throw switch (e.kind()) {
                     case UNFIT -> EditFaults.of("The projection has no result for this body");
                     case TOO_COSTLY -> EditFaults.of("The projection exceeded its cost limit");

@@ -2,7 +2,7 @@ package io.weir.policy.transform.projection;
 
 import com.dashjoin.jsonata.Functions;
 import com.dashjoin.jsonata.Jsonata.JFunction;
-import io.weir.policy.transform.projection.Projection.JsonValue;
+import io.weir.policy.transform.projection.Projection.JsonataValues;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -33,8 +33,8 @@ final class ExactNumbers {
     }
 
     static final Map<String, Function> ALL = Map.ofEntries(
-            Map.entry("max", (input, all, library) -> most(list(all), ExactNumbers::compare)),
-            Map.entry("min", (input, all, library) -> most(list(all), (a, b) -> compare(b, a))),
+            Map.entry("max", (input, all, library) -> extreme(list(all), ExactNumbers::compare)),
+            Map.entry("min", (input, all, library) -> extreme(list(all), (a, b) -> compare(b, a))),
             Map.entry("number", ExactNumbers::number),
             Map.entry(
                     "abs",
@@ -95,7 +95,7 @@ final class ExactNumbers {
     private static Object value(BigDecimal exact) {
         int digits = exact.precision() - exact.scale();
         if (digits > 18 || exact.stripTrailingZeros().scale() > 0) {
-            return JsonValue.number(exact);
+            return JsonataValues.number(exact);
         }
         return digits < 10 ? (Object) exact.intValueExact() : exact.longValueExact();
     }
@@ -111,7 +111,7 @@ final class ExactNumbers {
                 : value;
     }
 
-    private static @Nullable Object most(@Nullable List<?> numbers, Comparator<Number> order) {
+    private static @Nullable Object extreme(@Nullable List<?> numbers, Comparator<Number> order) {
         Number most = null;
         for (Object number : numbers == null ? List.of() : numbers) {
             if (most == null || order.compare((Number) number, most) > 0) {

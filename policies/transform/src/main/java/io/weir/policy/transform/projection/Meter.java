@@ -4,7 +4,7 @@ import com.dashjoin.jsonata.Jsonata;
 import com.dashjoin.jsonata.Jsonata.JFunction;
 import com.dashjoin.jsonata.Jsonata.JFunctionCallable;
 import com.dashjoin.jsonata.Parser;
-import io.weir.policy.transform.projection.Projection.ProjectionFault;
+import io.weir.policy.transform.projection.Projection.ProjectionException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
@@ -28,7 +28,7 @@ final class Meter {
     static final int MAX_DEPTH = 250;
     private static final long MAX_NANOS = 2_000_000_000L;
     /** Characters that are copied or compared in the time of a step. */
-    private static final long A_STEP = 64;
+    private static final long CHARS_PER_STEP = 64;
 
     private record Weighed(int size, long weight) {}
 
@@ -42,10 +42,10 @@ final class Meter {
     private boolean usedUp;
 
     /** Propagates through the library, which may replace it with another exception. */
-    private static final class UsedUp extends RuntimeException {
+    private static final class BudgetExhausted extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        UsedUp() {
+        BudgetExhausted() {
             super("", null, false, false);
         }
     }
@@ -65,7 +65,7 @@ final class Meter {
     }
 
     /** Whether the meter aborted the evaluation. */
-    boolean isUsedUp() {
+    boolean isExhausted() {
         return usedUp;
     }
 
@@ -80,10 +80,10 @@ final class Meter {
     private void end(Parser.Symbol part, @Nullable Object result) {
         long[] mine = operands.pop();
         long weight = weight(result);
-        if (mine[0] > A_STEP && isOperator(part)) {
-            charge(mine[0] / A_STEP); // it may have compared or joined them
+        if (mine[0] > CHARS_PER_STEP && isOperator(part)) {
+            charge(mine[0] / CHARS_PER_STEP); // it may have compared or joined them
         }
-        charge(shallow(result) / A_STEP);
+        charge(shallow(result) / CHARS_PER_STEP);
         long[] outer = operands.peek();
         if (outer != null) {
             outer[0] += weight;
@@ -104,14 +104,14 @@ final class Meter {
     }
 
     void chargeFor(long characters) {
-        if (characters > MAX_WEIGHT * A_STEP) {
+        if (characters > MAX_WEIGHT * CHARS_PER_STEP) {
             throw usedUp();
         }
-        charge(characters / A_STEP);
+        charge(characters / CHARS_PER_STEP);
     }
 
     /** Checks the size limit before a value is created. */
-    void room(long characters) {
+    void checkSize(long characters) {
         if (characters < 0 || characters > MAX_WEIGHT) {
             throw usedUp();
         }
@@ -119,13 +119,13 @@ final class Meter {
 
     private RuntimeException usedUp() {
         usedUp = true;
-        return new UsedUp();
+        return new BudgetExhausted();
     }
 
     /** Checks the size of the final result. */
-    void result(@Nullable Object result, long most) throws ProjectionFault {
+    void result(@Nullable Object result, long most) throws ProjectionException {
         if (weight(result) > most) {
-            throw new ProjectionFault(ProjectionFault.Kind.TOO_LARGE);
+            throw new ProjectionException(ProjectionException.Kind.TOO_LARGE);
         }
     }
 
@@ -138,7 +138,7 @@ final class Meter {
     /** The serialized size in characters. */
     long weight(@Nullable Object value) {
         if (value instanceof String text) {
-            room(text.length());
+            checkSize(text.length());
             return text.length() + 2L;
         }
         if (!(value instanceof List<?>) && !(value instanceof Map<?, ?>)) {
@@ -149,18 +149,18 @@ final class Meter {
         if (known != null && known.size == size) {
             return known.weight;
         }
-        room(size);
+        checkSize(size);
         long weight = value instanceof List<?> list ? weight(list) : weight((Map<?, ?>) value);
         weighed.put(value, new Weighed(size, weight));
         return weight;
     }
 
     private long weight(List<?> list) {
-        charge(list.size() / A_STEP);
+        charge(list.size() / CHARS_PER_STEP);
         long weight = 2;
         for (Object item : list) {
             weight += 1 + weight(item);
-            room(weight);
+            checkSize(weight);
         }
         return weight;
     }
@@ -169,7 +169,7 @@ final class Meter {
         long weight = 2;
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             weight += 4 + shallow(entry.getKey()) + weight(entry.getValue());
-            room(weight);
+            checkSize(weight);
         }
         return weight;
     }
@@ -332,7 +332,7 @@ final class Meter {
             long items = arguments.isEmpty() ? 0 : Meter.shallow(arguments.get(0));
             long separator = arguments.size() > 1 ? Meter.shallow(arguments.get(1)) : 0;
             long length = items * separator + (arguments.isEmpty() ? 0 : meter.weight(arguments.get(0)));
-            meter.room(length);
+            meter.checkSize(length);
             meter.chargeFor(length);
         }
 
@@ -352,7 +352,7 @@ final class Meter {
             if (arguments.size() > 1 && arguments.get(1) instanceof Number width) {
                 long length = (long) Math.abs(width.doubleValue());
                 long filler = arguments.size() > 2 ? Math.max(1, Meter.shallow(arguments.get(2))) : 1;
-                meter.room(length);
+                meter.checkSize(length);
                 meter.chargeFor(length * (length + filler) / 2); // the library copies it for each character
             }
         }
@@ -362,7 +362,7 @@ final class Meter {
                 long pattern = Math.max(1, Meter.shallow(arguments.get(1)));
                 long with = arguments.get(2) instanceof String other ? other.length() : 1;
                 long length = text.length() / pattern * with + text.length();
-                meter.room(length);
+                meter.checkSize(length);
                 meter.chargeFor(length);
             }
         }

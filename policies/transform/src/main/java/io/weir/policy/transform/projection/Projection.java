@@ -46,7 +46,7 @@ public final class Projection {
         if (text.length() > MAX_LENGTH) {
             return Optional.of("has more than " + MAX_LENGTH + " characters");
         }
-        String refused = RefusedWords.find(text);
+        String refused = ForbiddenSyntax.find(text);
         if (!refused.isEmpty()) {
             return Optional.of(refused);
         }
@@ -88,22 +88,23 @@ public final class Projection {
      * @param most the approximate maximum result size in characters
      * @param deepest the maximum nesting of the result
      */
-    public JsonNode project(JsonNode input, long most, int deepest) throws ProjectionFault {
+    public JsonNode project(JsonNode input, long most, int deepest) throws ProjectionException {
         Jsonata pooled = idle.poll();
         Jsonata expression = pooled == null ? parse(text) : pooled;
         Meter meter = new Meter();
         try {
             Jsonata.Frame frame = expression.createFrame();
             meter.watch(frame);
-            Object result = expression.evaluate(JsonValue.of(input), frame);
+            Object result = expression.evaluate(JsonataValues.of(input), frame);
             meter.result(result, most);
-            return JsonValue.node(result, deepest);
-        } catch (ProjectionFault e) {
+            return JsonataValues.node(result, deepest);
+        } catch (ProjectionException e) {
             throw e;
         } catch (StackOverflowError e) {
-            throw new ProjectionFault(ProjectionFault.Kind.TOO_COSTLY);
+            throw new ProjectionException(ProjectionException.Kind.TOO_COSTLY);
         } catch (RuntimeException e) {
-            throw new ProjectionFault(meter.isUsedUp() ? ProjectionFault.Kind.TOO_COSTLY : ProjectionFault.Kind.UNFIT);
+            throw new ProjectionException(
+                    meter.isExhausted() ? ProjectionException.Kind.TOO_COSTLY : ProjectionException.Kind.UNFIT);
         } finally {
             idle.offer(expression);
         }
@@ -128,7 +129,7 @@ public final class Projection {
                 char c = text.charAt(at);
                 int end = at + 1;
                 if (c == '"' || c == '\'' || c == '`') {
-                    end = Math.min(text.length(), RefusedWords.end(text, at));
+                    end = Math.min(text.length(), ForbiddenSyntax.end(text, at));
                 } else if (text.startsWith("/*", at)) {
                     int close = text.indexOf("*/", at + 2);
                     end = close < 0 ? text.length() : close + 2;
@@ -138,7 +139,7 @@ public final class Projection {
                         end++;
                     }
                 } else {
-                    boolean negative = c == '-' && !RefusedWords.endsValue(before);
+                    boolean negative = c == '-' && !ForbiddenSyntax.endsValue(before);
                     if (number.region(negative ? at + 1 : at, text.length()).lookingAt()) {
                         end = number.end();
                         if (new BigDecimal(number.group()).precision() > DIGITS) {
@@ -158,14 +159,14 @@ public final class Projection {
     }
 
     /** Finds forbidden constructs, skipping strings, backtick names and comments. */
-    private static final class RefusedWords {
+    private static final class ForbiddenSyntax {
         /** After these a slash is a division. */
         private static final String ENDS_OF_VALUES = ")]}'\"`$_*%";
 
         private static final String EVAL = "$eval";
         private static final String MATCH = "$match";
 
-        private RefusedWords() {}
+        private ForbiddenSyntax() {}
 
         /** Describes the violation, if any. */
         static String find(String text) {
@@ -215,7 +216,7 @@ public final class Projection {
     }
 
     /** An evaluation failure. An expected outcome, so it has no stack trace. */
-    public static final class ProjectionFault extends Exception {
+    public static final class ProjectionException extends Exception {
         private static final long serialVersionUID = 1L;
 
         public enum Kind {
@@ -229,7 +230,7 @@ public final class Projection {
 
         private final Kind kind;
 
-        ProjectionFault(Kind kind) {
+        ProjectionException(Kind kind) {
             super(kind.name(), null, false, false);
             this.kind = kind;
         }
@@ -240,11 +241,11 @@ public final class Projection {
     }
 
     /** Converts between JSON trees and JSONata values. Numbers stay exact unless used in arithmetic. */
-    static final class JsonValue {
+    static final class JsonataValues {
         /** The number of digits that a double represents exactly. */
         private static final int EXACT_DIGITS = 15;
 
-        private JsonValue() {}
+        private JsonataValues() {}
 
         static Object of(JsonNode node) {
             if (node instanceof ObjectNode object) {
@@ -284,7 +285,7 @@ public final class Projection {
             return exponent > -300 && exponent < 300;
         }
 
-        static JsonNode node(@Nullable Object value, int deepest) throws ProjectionFault {
+        static JsonNode node(@Nullable Object value, int deepest) throws ProjectionException {
             if (value instanceof Map<?, ?> map) {
                 ObjectNode object = JsonNodeFactory.instance.objectNode();
                 for (Map.Entry<?, ?> entry : map.entrySet()) {
@@ -305,14 +306,14 @@ public final class Projection {
             return scalar(value);
         }
 
-        private static int deeper(int deepest) throws ProjectionFault {
+        private static int deeper(int deepest) throws ProjectionException {
             if (deepest <= 0) {
-                throw new ProjectionFault(ProjectionFault.Kind.TOO_LARGE);
+                throw new ProjectionException(ProjectionException.Kind.TOO_LARGE);
             }
             return deepest - 1;
         }
 
-        private static JsonNode scalar(Object value) throws ProjectionFault {
+        private static JsonNode scalar(Object value) throws ProjectionException {
             if (value instanceof String text) {
                 return TextNode.valueOf(text);
             } else if (value instanceof Boolean truth) {
@@ -326,7 +327,7 @@ public final class Projection {
             } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
                 return DecimalNode.valueOf(new BigDecimal(number.toString()));
             }
-            throw new ProjectionFault(ProjectionFault.Kind.UNFIT); // e.g. a function
+            throw new ProjectionException(ProjectionException.Kind.UNFIT); // e.g. a function
         }
     }
 }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.weir.policy.transform.projection.Projection.ProjectionFault;
+import io.weir.policy.transform.projection.Projection.ProjectionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -237,15 +237,15 @@ final class ProjectionTest {
         $sum                                                          | UNFIT      | a function is not valid JSON
         1e300 * 1e300                                                 | UNFIT      | no number either
         """)
-    void isBounded(String expression, ProjectionFault.Kind kind, String reason) throws Exception {
+    void isBounded(String expression, ProjectionException.Kind kind, String reason) throws Exception {
         assertThat(Projection.mistake(expression)).isEmpty();
         Projection projection = Projection.of(expression);
         JsonNode body = json(numbers(4_000));
         long begin = System.nanoTime();
         assertThatThrownBy(() -> projection.project(body, MAX, 100))
                 .as(reason)
-                .isInstanceOfSatisfying(
-                        ProjectionFault.class, fault -> assertThat(fault.kind()).isEqualTo(kind));
+                .isInstanceOfSatisfying(ProjectionException.class, fault -> assertThat(fault.kind())
+                        .isEqualTo(kind));
         assertThat(System.nanoTime() - begin).as("nanoseconds").isLessThan(20_000_000_000L);
     }
 
