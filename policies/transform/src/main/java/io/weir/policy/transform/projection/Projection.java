@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled JSONata expression. {@link Meter} bounds the steps, depth, value sizes and time of an evaluation. Regular
+ * A compiled JSONata expression. {@link CostMeter} bounds the steps, depth, value sizes and time of an evaluation. Regular
  * expressions, which the library matches by backtracking, and {@code $eval} are not allowed. Thread-safe.
  */
 public final class Projection {
@@ -91,7 +91,7 @@ public final class Projection {
     public JsonNode project(JsonNode input, long most, int deepest) throws ProjectionException {
         Jsonata pooled = idle.poll();
         Jsonata expression = pooled == null ? parse(text) : pooled;
-        Meter meter = new Meter();
+        CostMeter meter = new CostMeter();
         try {
             Jsonata.Frame frame = expression.createFrame();
             meter.watch(frame);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * references grow beyond {@value #MAX_WEIGHT} characters. Superlinear library functions are metered individually. The
  * timeout is only a backstop; the other limits are deterministic.
  */
-final class Meter {
+final class CostMeter {
     static final long MAX_STEPS = 2_000_000;
     static final long MAX_WEIGHT = 8_000_000;
     static final int MAX_DEPTH = 250;
@@ -263,7 +263,7 @@ final class Meter {
     private static final class MeteredFunctions {
         private interface Cost {
             /** Charges for a call, before it is made. */
-            void charge(List<?> arguments, Meter meter);
+            void charge(List<?> arguments, CostMeter meter);
         }
 
         /** @param signature as the library declares it */
@@ -299,7 +299,7 @@ final class Meter {
 
         private MeteredFunctions() {}
 
-        static void bind(Jsonata.Frame frame, Meter meter) {
+        static void bind(Jsonata.Frame frame, CostMeter meter) {
             ALL.forEach((name, metered) -> {
                 Jsonata.JFunction plain = Objects.requireNonNull(PLAIN.get(name));
                 ExactNumbers.Function exact = ExactNumbers.ALL.get(name);
@@ -319,47 +319,47 @@ final class Meter {
             return Map.copyOf(plain);
         }
 
-        private static void whole(List<?> arguments, Meter meter) {
+        private static void whole(List<?> arguments, CostMeter meter) {
             arguments.forEach(argument -> meter.chargeFor(meter.weight(argument)));
         }
 
-        private static void items(List<?> arguments, Meter meter) {
-            arguments.forEach(argument -> meter.chargeFor(8 * Meter.shallow(argument)));
+        private static void items(List<?> arguments, CostMeter meter) {
+            arguments.forEach(argument -> meter.chargeFor(8 * CostMeter.shallow(argument)));
         }
 
         /** Counts a separator for each item. */
-        private static void joined(List<?> arguments, Meter meter) {
-            long items = arguments.isEmpty() ? 0 : Meter.shallow(arguments.get(0));
-            long separator = arguments.size() > 1 ? Meter.shallow(arguments.get(1)) : 0;
+        private static void joined(List<?> arguments, CostMeter meter) {
+            long items = arguments.isEmpty() ? 0 : CostMeter.shallow(arguments.get(0));
+            long separator = arguments.size() > 1 ? CostMeter.shallow(arguments.get(1)) : 0;
             long length = items * separator + (arguments.isEmpty() ? 0 : meter.weight(arguments.get(0)));
             meter.checkSize(length);
             meter.chargeFor(length);
         }
 
-        private static void sorted(List<?> arguments, Meter meter) {
-            long items = arguments.isEmpty() ? 0 : Meter.shallow(arguments.get(0));
+        private static void sorted(List<?> arguments, CostMeter meter) {
+            long items = arguments.isEmpty() ? 0 : CostMeter.shallow(arguments.get(0));
             meter.chargeFor(8 * items * (64 - Long.numberOfLeadingZeros(items)));
         }
 
         /** Quadratic, because a crafted body can cause hash collisions. */
-        private static void pairs(List<?> arguments, Meter meter) {
-            long items = arguments.isEmpty() ? 0 : Meter.shallow(arguments.get(0));
+        private static void pairs(List<?> arguments, CostMeter meter) {
+            long items = arguments.isEmpty() ? 0 : CostMeter.shallow(arguments.get(0));
             whole(arguments, meter);
             meter.chargeFor(items * items);
         }
 
-        private static void padded(List<?> arguments, Meter meter) {
+        private static void padded(List<?> arguments, CostMeter meter) {
             if (arguments.size() > 1 && arguments.get(1) instanceof Number width) {
                 long length = (long) Math.abs(width.doubleValue());
-                long filler = arguments.size() > 2 ? Math.max(1, Meter.shallow(arguments.get(2))) : 1;
+                long filler = arguments.size() > 2 ? Math.max(1, CostMeter.shallow(arguments.get(2))) : 1;
                 meter.checkSize(length);
                 meter.chargeFor(length * (length + filler) / 2); // the library copies it for each character
             }
         }
 
-        private static void replaced(List<?> arguments, Meter meter) {
+        private static void replaced(List<?> arguments, CostMeter meter) {
             if (arguments.size() > 2 && arguments.get(0) instanceof String text) {
-                long pattern = Math.max(1, Meter.shallow(arguments.get(1)));
+                long pattern = Math.max(1, CostMeter.shallow(arguments.get(1)));
                 long with = arguments.get(2) instanceof String other ? other.length() : 1;
                 long length = text.length() / pattern * with + text.length();
                 meter.checkSize(length);
