@@ -94,7 +94,8 @@ public final class HeapGuard {
         private final String reason;
 
         HeapFullException(long heapBytes) {
-            this("the configuration does not fit into the heap of " + (heapBytes >> 20) + " MiB" + MemoryNeed.REMEDY);
+            this("the configuration does not fit into the heap of " + (heapBytes >> 20) + " MiB"
+                    + MemoryEstimate.REMEDY);
         }
 
         private HeapFullException(String reason) {

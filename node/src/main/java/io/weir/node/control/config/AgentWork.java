@@ -7,7 +7,7 @@ import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
 import io.weir.config.size.HeapGuard.HeapFullException;
-import io.weir.config.size.MemoryNeed;
+import io.weir.config.size.MemoryEstimate;
 import io.weir.node.control.config.RevisionStore.History;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.Stager;
@@ -53,10 +53,10 @@ final class AgentWork {
     private final LiveBoard board;
     private final long heapBytes;
     private final RevisionReader reader = new RevisionReader();
-    private volatile MemoryNeed liveNeed = MemoryNeed.NONE;
+    private volatile MemoryEstimate liveNeed = MemoryEstimate.NONE;
 
     /** A parsed and staged revision. */
-    record Held(ConfigMark mark, Configuration configuration, MemoryNeed need, Stager.Staged staged) {}
+    record Held(ConfigMark mark, Configuration configuration, MemoryEstimate need, Stager.Staged staged) {}
 
     AgentWork(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board) {
         this(system, store, stager, board, Runtime.getRuntime().maxMemory());
@@ -181,7 +181,7 @@ final class AgentWork {
 
     private CompletionStage<Held> stage(ConfigMark mark, String text, boolean decided) {
         GatewayConfig document = read(mark, text);
-        MemoryNeed need = MemoryNeed.of(document, text.length());
+        MemoryEstimate need = MemoryEstimate.of(document, text.length());
         need.refusal(liveNeed, heapBytes).ifPresent(reason -> {
             throw new StagingException(reason);
         });

@@ -15,8 +15,8 @@ import java.util.Optional;
  *
  * @param parts the breakdown
  */
-public record MemoryNeed(List<Part> parts) {
-    public static final MemoryNeed NONE = new MemoryNeed(List.of());
+public record MemoryEstimate(List<Part> parts) {
+    public static final MemoryEstimate NONE = new MemoryEstimate(List.of());
 
     static final String REMEDY = "; raise -Xmx, e.g. WEIR_JAVA_OPTS=-Xmx1g";
 
@@ -41,7 +41,7 @@ public record MemoryNeed(List<Part> parts) {
     }
 
     /** @param characters of its canonical form */
-    public static MemoryNeed of(GatewayConfig document, long characters) {
+    public static MemoryEstimate of(GatewayConfig document, long characters) {
         List<Part> parts = new ArrayList<>();
         parts.add(Part.of("routes", document.routes().size(), ROUTE));
         parts.add(Part.of(
@@ -68,11 +68,13 @@ public record MemoryNeed(List<Part> parts) {
         parts.add(Part.of("consumers", document.consumers().size(), CONSUMER));
         parts.add(Part.of(
                 "credentials",
-                document.consumers().stream().mapToLong(MemoryNeed::credentials).sum(),
+                document.consumers().stream()
+                        .mapToLong(MemoryEstimate::credentials)
+                        .sum(),
                 CREDENTIAL));
         parts.add(Part.of("certificates", document.certificates().size(), CERTIFICATE));
         parts.add(Part.of("characters", characters, TEXT));
-        return new MemoryNeed(List.copyOf(parts));
+        return new MemoryEstimate(List.copyOf(parts));
     }
 
     private static long credentials(Consumer consumer) {
@@ -92,7 +94,7 @@ public record MemoryNeed(List<Part> parts) {
      * @param live the current configuration, which stays in memory during the update
      * @param heapBytes the maximum heap size
      */
-    public Optional<String> refusal(MemoryNeed live, long heapBytes) {
+    public Optional<String> refusal(MemoryEstimate live, long heapBytes) {
         long needed = NODE + live.bytes() + bytes();
         if (needed <= heapBytes) {
             return Optional.empty();

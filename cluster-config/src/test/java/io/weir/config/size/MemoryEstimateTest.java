@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class MemoryNeedTest {
+class MemoryEstimateTest {
     private static final long MIB = 1 << 20;
     private static final GatewayConfig ONE = ConfigReader.read(
                     """
@@ -24,25 +24,25 @@ class MemoryNeedTest {
 
     @Test
     void tellsWhatIsTooLargeAndTheSettingThatRaisesTheLimit() {
-        MemoryNeed need = MemoryNeed.of(routes(400_000), 40_000_000);
-        assertThat(need.refusal(MemoryNeed.NONE, 256 * MIB).orElseThrow())
+        MemoryEstimate need = MemoryEstimate.of(routes(400_000), 40_000_000);
+        assertThat(need.refusal(MemoryEstimate.NONE, 256 * MIB).orElseThrow())
                 .contains("400000 routes")
                 .contains("has 256 MiB")
                 .contains("-Xmx");
-        assertThat(need.refusal(MemoryNeed.NONE, 4096 * MIB)).isEmpty();
+        assertThat(need.refusal(MemoryEstimate.NONE, 4096 * MIB)).isEmpty();
     }
 
     @Test
     void theConfigurationBeforeStaysInMemoryMeanwhile() {
-        MemoryNeed need = MemoryNeed.of(routes(100_000), 13_000_000);
-        assertThat(need.refusal(MemoryNeed.NONE, 256 * MIB)).isEmpty();
+        MemoryEstimate need = MemoryEstimate.of(routes(100_000), 13_000_000);
+        assertThat(need.refusal(MemoryEstimate.NONE, 256 * MIB)).isEmpty();
         assertThat(need.refusal(need, 256 * MIB)).isPresent();
         assertThat(need.refusal(need, 512 * MIB)).isEmpty();
     }
 
     @Test
     void whatReleasedNodesTakeStaysAllowed() {
-        MemoryNeed need = MemoryNeed.of(routes(35_000), 3_500_000);
+        MemoryEstimate need = MemoryEstimate.of(routes(35_000), 3_500_000);
         assertThat(need.refusal(need, 247 * MIB)).isEmpty();
     }
 
@@ -52,11 +52,11 @@ class MemoryNeedTest {
                         "weir: 1\nupstreams: [{ name: a, endpoints: [127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3] }]",
                         "e.yaml")
                 .orThrow();
-        assertThat(MemoryNeed.of(endpoints, 0).parts()).contains(MemoryNeed.Part.of("endpoints", 3, 2_000));
+        assertThat(MemoryEstimate.of(endpoints, 0).parts()).contains(MemoryEstimate.Part.of("endpoints", 3, 2_000));
         Consumer consumer = ONE.consumers().get(0);
         GatewayConfig consumers = with(ONE, ONE.routes().size(), Collections.nCopies(500_000, consumer));
-        assertThat(MemoryNeed.of(consumers, 0)
-                        .refusal(MemoryNeed.NONE, 512 * MIB)
+        assertThat(MemoryEstimate.of(consumers, 0)
+                        .refusal(MemoryEstimate.NONE, 512 * MIB)
                         .orElseThrow())
                 .contains("500000 consumers");
     }
