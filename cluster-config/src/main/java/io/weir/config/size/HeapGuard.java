@@ -41,13 +41,13 @@ public final class HeapGuard {
 
     /** For work that begins now. */
     public static HeapGuard start() {
-        return Old.POOL.map(HeapGuard::of).orElse(NONE);
+        return OldGeneration.POOL.map(HeapGuard::of).orElse(NONE);
     }
 
     private static HeapGuard of(MemoryPoolMXBean pool) {
         long size = pool.getUsage().getMax();
         long max = size < 0 ? Long.MAX_VALUE : Math.max(size / 2, Math.min(size / 100 * MAX_PERCENT, size - KEPT_FREE));
-        return new HeapGuard(Old::collections, () -> used(pool.getCollectionUsage()), max);
+        return new HeapGuard(OldGeneration::collections, () -> used(pool.getCollectionUsage()), max);
     }
 
     private static long used(MemoryUsage usage) {
@@ -66,7 +66,7 @@ public final class HeapGuard {
     }
 
     /** The old generation. */
-    private static final class Old {
+    private static final class OldGeneration {
         static final Optional<MemoryPoolMXBean> POOL = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
                 .max(Comparator.comparingLong(pool -> pool.getUsage().getMax()));

@@ -94,7 +94,7 @@ public record MemoryEstimate(List<Part> parts) {
      * @param live the current configuration, which stays in memory during the update
      * @param heapBytes the maximum heap size
      */
-    public Optional<String> refusal(MemoryEstimate live, long heapBytes) {
+    public Optional<String> rejectionReason(MemoryEstimate live, long heapBytes) {
         long needed = NODE + live.bytes() + bytes();
         if (needed <= heapBytes) {
             return Optional.empty();

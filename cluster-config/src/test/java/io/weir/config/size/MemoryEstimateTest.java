@@ -25,25 +25,25 @@ class MemoryEstimateTest {
     @Test
     void tellsWhatIsTooLargeAndTheSettingThatRaisesTheLimit() {
         MemoryEstimate need = MemoryEstimate.of(routes(400_000), 40_000_000);
-        assertThat(need.refusal(MemoryEstimate.NONE, 256 * MIB).orElseThrow())
+        assertThat(need.rejectionReason(MemoryEstimate.NONE, 256 * MIB).orElseThrow())
                 .contains("400000 routes")
                 .contains("has 256 MiB")
                 .contains("-Xmx");
-        assertThat(need.refusal(MemoryEstimate.NONE, 4096 * MIB)).isEmpty();
+        assertThat(need.rejectionReason(MemoryEstimate.NONE, 4096 * MIB)).isEmpty();
     }
 
     @Test
     void theConfigurationBeforeStaysInMemoryMeanwhile() {
         MemoryEstimate need = MemoryEstimate.of(routes(100_000), 13_000_000);
-        assertThat(need.refusal(MemoryEstimate.NONE, 256 * MIB)).isEmpty();
-        assertThat(need.refusal(need, 256 * MIB)).isPresent();
-        assertThat(need.refusal(need, 512 * MIB)).isEmpty();
+        assertThat(need.rejectionReason(MemoryEstimate.NONE, 256 * MIB)).isEmpty();
+        assertThat(need.rejectionReason(need, 256 * MIB)).isPresent();
+        assertThat(need.rejectionReason(need, 512 * MIB)).isEmpty();
     }
 
     @Test
     void whatReleasedNodesTakeStaysAllowed() {
         MemoryEstimate need = MemoryEstimate.of(routes(35_000), 3_500_000);
-        assertThat(need.refusal(need, 247 * MIB)).isEmpty();
+        assertThat(need.rejectionReason(need, 247 * MIB)).isEmpty();
     }
 
     @Test
@@ -56,7 +56,7 @@ class MemoryEstimateTest {
         Consumer consumer = ONE.consumers().get(0);
         GatewayConfig consumers = with(ONE, ONE.routes().size(), Collections.nCopies(500_000, consumer));
         assertThat(MemoryEstimate.of(consumers, 0)
-                        .refusal(MemoryEstimate.NONE, 512 * MIB)
+                        .rejectionReason(MemoryEstimate.NONE, 512 * MIB)
                         .orElseThrow())
                 .contains("500000 consumers");
     }

@@ -182,7 +182,7 @@ final class AgentWork {
     private CompletionStage<Held> stage(ConfigMark mark, String text, boolean decided) {
         GatewayConfig document = read(mark, text);
         MemoryEstimate need = MemoryEstimate.of(document, text.length());
-        need.refusal(liveNeed, heapBytes).ifPresent(reason -> {
+        need.rejectionReason(liveNeed, heapBytes).ifPresent(reason -> {
             throw new StagingException(reason);
         });
         return stager.stage(mark.number(), mark.hash(), document, decided)
