@@ -20,7 +20,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
 
     private final CookieSigner signer;
     private final long seed;
-    private @Nullable Turns[] turns = new Turns[0];
+    private @Nullable BalancerState[] turns = new BalancerState[0];
     private int[] weights = new int[16];
     private EndpointPlan[] endpoints = new EndpointPlan[0];
     private long[] names = new long[0];
@@ -29,13 +29,13 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
     private long random;
 
     /** This loop's balancing state for one upstream in one revision. */
-    private static final class Turns {
+    private static final class BalancerState {
         final EndpointPlan[] endpoints;
         final Balancer balancer;
         final long[] names;
         final @Nullable KeyReader key;
 
-        Turns(UpstreamPlan upstream, long seed) {
+        BalancerState(UpstreamPlan upstream, long seed) {
             endpoints = upstream.endpoints();
             balancer = upstream.model().balance().kind().balancer(endpoints.length, seed);
             names = new long[endpoints.length];
@@ -63,12 +63,12 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         boolean panic = Eligibility.panic(upstream);
         Sticky.Cookie cookie = upstream.model().sticky().orElse(null) instanceof Sticky.Cookie c ? c : null;
         String session = cookie == null ? exchange.stuckTo() : cookieSession(upstream, cookie, exchange);
-        EndpointPlan kept = session == null ? null : kept(upstream, session, excludedMask, panic);
+        EndpointPlan kept = session == null ? null : sessionEndpoint(upstream, session, excludedMask, panic);
         if (kept != null && (panic || !kept.status().movesSessions())) {
             return kept;
         }
         weigh(excludedMask, panic);
-        Turns state = turns(upstream);
+        BalancerState state = turns(upstream);
         this.random = Rendezvous.mix(random);
         key = key(state, exchange);
         names = state.names;
@@ -90,7 +90,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         endpoints = upstream.endpoints();
         load = loopLoad;
         weigh(excludedMask, Eligibility.panic(upstream));
-        Turns state = turns(upstream);
+        BalancerState state = turns(upstream);
         this.random = Rendezvous.mix(random);
         key = Rendezvous.hash(client, 0, client.length);
         names = state.names;
@@ -99,7 +99,8 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
     }
 
     /** The endpoint of the session, if it can serve. */
-    private @Nullable EndpointPlan kept(UpstreamPlan upstream, String session, long excludedMask, boolean panic) {
+    private @Nullable EndpointPlan sessionEndpoint(
+            UpstreamPlan upstream, String session, long excludedMask, boolean panic) {
         int index = Eligibility.indexOf(upstream, session);
         boolean serves = index >= 0
                 && !excluded(excludedMask, index)
@@ -130,7 +131,7 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
     }
 
     /** A request without the key gets a random endpoint. */
-    private long key(Turns state, CoreContext exchange) {
+    private long key(BalancerState state, CoreContext exchange) {
         KeyReader reader = state.key;
         if (reader != null) {
             byte[] array = reader.array(exchange);
@@ -158,13 +159,13 @@ final class BalancingPicker implements EndpointPicker, Balancer.Request {
         return random;
     }
 
-    private Turns turns(UpstreamPlan upstream) {
+    private BalancerState turns(UpstreamPlan upstream) {
         if (turns.length <= upstream.id()) {
             turns = Arrays.copyOf(turns, upstream.id() + 8);
         }
-        Turns state = turns[upstream.id()];
+        BalancerState state = turns[upstream.id()];
         if (state == null || state.endpoints != upstream.endpoints()) {
-            state = new Turns(upstream, seed);
+            state = new BalancerState(upstream, seed);
             turns[upstream.id()] = state;
         }
         return state;

@@ -37,18 +37,18 @@ public final class EntityTagFilter implements Filter {
         }
         Method method = exchange.head().method();
         if (method == Method.GET || method == Method.HEAD) {
-            copies(exchange);
-            parts(exchange);
+            rewriteValidators(exchange);
+            rewriteIfRange(exchange);
         } else {
-            state(exchange, IF_NONE_MATCH);
+            rewritePrecondition(exchange, IF_NONE_MATCH);
         }
-        state(exchange, IF_MATCH);
+        rewritePrecondition(exchange, IF_MATCH);
         exchange.response().translate(() -> new Marking(digest));
         return Outcome.CONTINUE;
     }
 
     /** Keeps cache validators only for copies made under these rules. */
-    private void copies(FilterContext exchange) {
+    private void rewriteValidators(FilterContext exchange) {
         String tags = exchange.request().header(IF_NONE_MATCH);
         if (tags == null) {
             exchange.request().removeHeader(IF_MODIFIED_SINCE); // a date does not identify the rules
@@ -61,7 +61,7 @@ public final class EntityTagFilter implements Filter {
     }
 
     /** A range cannot extend a copy made under other rules. */
-    private void parts(FilterContext exchange) {
+    private void rewriteIfRange(FilterContext exchange) {
         String tag = exchange.request().header(IF_RANGE);
         if (tag == null) {
             return;
@@ -74,7 +74,7 @@ public final class EntityTagFilter implements Filter {
     }
 
     /** Preconditions on resource state are independent of the rules. If-Match compares strongly (RFC 9110 §13.1.1). */
-    private static void state(FilterContext exchange, FieldName name) {
+    private static void rewritePrecondition(FilterContext exchange, FieldName name) {
         String tags = exchange.request().header(name);
         if (tags == null || tags.strip().equals("*")) {
             return;

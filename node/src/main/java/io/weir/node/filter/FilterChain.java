@@ -13,7 +13,7 @@ import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.decide.auth.AccessDecision;
 import io.weir.node.decide.route.GuardedRoute.Guards;
-import io.weir.node.filter.RateLimitFilter.RateLimitTerms;
+import io.weir.node.filter.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.filter.adapt.AdaptedVersion;
 import io.weir.node.filter.auth.AuthenticateFilter;
 import io.weir.node.filter.auth.AuthenticationState;
@@ -63,7 +63,7 @@ final class FilterChain implements PolicyModule.Gateway {
             Problem.of(403, "forbidden", "Access denied").withDetail("The route has no authorize policy.");
 
     private final Map<String, Policy> policies = new LinkedHashMap<>();
-    private final Map<String, RateLimitTerms> limits = new HashMap<>();
+    private final Map<String, CompiledRateLimit> limits = new HashMap<>();
     /** Shared by all routes of a policy, so that they share cached token results. */
     private final Map<String, AuthenticateFilter> authenticate = new HashMap<>();
 
@@ -101,7 +101,7 @@ final class FilterChain implements PolicyModule.Gateway {
 
             policies.put(policy.name(), policy);
             if (policy instanceof Policy.RateLimit limit) {
-                limits.put(limit.name(), new RateLimitTerms(limit, ports.limiters()));
+                limits.put(limit.name(), new CompiledRateLimit(limit, ports.limiters()));
             }
         }
         opensAll = Set.copyOf(Guards.opens(policies.values()));
@@ -185,7 +185,7 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     Filter rateLimit(Policy.RateLimit policy, RouteFilters route) {
-        RateLimitTerms terms = Objects.requireNonNull(limits.get(policy.name()));
+        CompiledRateLimit terms = Objects.requireNonNull(limits.get(policy.name()));
         return policy.key().kind() == RequestKey.Kind.ROUTE
                 ? new RateLimitFilter(policy.key(), terms, route.key())
                 : limitFilters.computeIfAbsent(
@@ -237,7 +237,7 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     /** Rejects every request with the problem, readable by the origins that CORS allows. */
-    Filter[] refusing(List<String> names, Problem problem) {
+    Filter[] rejecting(List<String> names, Problem problem) {
         List<Filter> filters = new ArrayList<>();
         of(names, BrowserPolicy.Cors.class).forEach(policy -> filters.add(new CorsFilter(policy)));
         filters.add(new DenyFilter(problem));
@@ -245,7 +245,7 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     /** Appends the final filters of a route with a fixed response. */
-    Filter[] answering(Filter[] filters, List<String> names, Action.Respond answer) {
+    Filter[] withFixedResponse(Filter[] filters, List<String> names, Action.Respond answer) {
         List<Filter> all = new ArrayList<>(List.of(filters));
         of(names, CodingPolicy.Compress.class).stream()
                 .findFirst()
@@ -300,7 +300,7 @@ final class FilterChain implements PolicyModule.Gateway {
 
     private FieldEdits responseEdits(List<String> names, FieldEdits own) {
         List<FieldEdits> all = new ArrayList<>();
-        of(names, HttpsPolicy.Hsts.class).forEach(policy -> all.add(HstsFilter.NOT_THE_BACKENDS));
+        of(names, HttpsPolicy.Hsts.class).forEach(policy -> all.add(HstsFilter.REMOVE_UPSTREAM_HSTS));
         of(names, BrowserPolicy.Cors.class).forEach(policy -> all.add(CorsFilter.NOT_THE_BACKENDS));
         of(names, BrowserPolicy.SecurityHeaders.class).forEach(policy -> all.add(new SecurityFields(policy).edits()));
         policies(names).forEach(policy -> all.add(new FieldEdits(Map.of(), Map.of(), policy.removedResponseHeaders())));

@@ -11,7 +11,8 @@ import java.util.Map;
 /** Adds {@code Strict-Transport-Security} to responses, over TLS only (RFC 6797 §7.2). */
 final class HstsFilter implements Filter {
     /** Removes the backend's header, which would be a duplicate or be sent over plaintext. */
-    static final FieldEdits NOT_THE_BACKENDS = new FieldEdits(Map.of(), Map.of(), List.of("Strict-Transport-Security"));
+    static final FieldEdits REMOVE_UPSTREAM_HSTS =
+            new FieldEdits(Map.of(), Map.of(), List.of("Strict-Transport-Security"));
 
     private final byte[] line;
 

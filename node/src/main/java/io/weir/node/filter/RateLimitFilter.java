@@ -25,16 +25,16 @@ final class RateLimitFilter implements Filter {
     private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
 
     private final KeyReader key;
-    private final RateLimitTerms terms;
+    private final CompiledRateLimit terms;
 
     /** Per-loop scratch space, valid within one call. */
     private static final class Scratch {
         final LimitAnswer answer = new LimitAnswer();
-        final FieldLine line = new FieldLine();
+        final HeaderLineBuilder line = new HeaderLineBuilder();
     }
 
     /** @param routeKey the value for the {@code route} key */
-    RateLimitFilter(RequestKey key, RateLimitTerms terms, byte[] routeKey) {
+    RateLimitFilter(RequestKey key, CompiledRateLimit terms, byte[] routeKey) {
         this.key = KeyReader.of(key, routeKey);
         this.terms = terms;
     }
@@ -42,7 +42,7 @@ final class RateLimitFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         LimitAnswer answer = SCRATCH.get().answer;
-        RateLimitTerms own = terms.of(exchange.consumer());
+        CompiledRateLimit own = terms.of(exchange.consumer());
         byte[] array = key.array(exchange);
         long range = key.range(exchange, array);
         byte[] bytes = range == KeyReader.NONE ? NO_KEY : array;
@@ -62,10 +62,10 @@ final class RateLimitFilter implements Filter {
     }
 
     private static Outcome conclude(
-            FilterContext exchange, RateLimitTerms terms, Limiter.Admission admission, LimitAnswer answer) {
+            FilterContext exchange, CompiledRateLimit terms, Limiter.Admission admission, LimitAnswer answer) {
         exchange.response().addLine(terms.policyLine, 0, terms.policyLine.length);
         long resetSeconds = ceilSeconds(answer.resetNanos());
-        FieldLine line = SCRATCH.get().line;
+        HeaderLineBuilder line = SCRATCH.get().line;
         line.begin(terms.lineStart).number(answer.remaining()).text(";t=").number(resetSeconds);
         exchange.response().addLine(line.bytes(), 0, line.length());
         if (admission == Limiter.Admission.ADMITTED) {
@@ -81,11 +81,11 @@ final class RateLimitFilter implements Filter {
     }
 
     /** Builds a header line without allocating. One per event loop. */
-    private static final class FieldLine {
+    private static final class HeaderLineBuilder {
         private byte[] bytes = new byte[256];
         private int length;
 
-        FieldLine begin(byte[] start) {
+        HeaderLineBuilder begin(byte[] start) {
             length = 0;
             room(start.length);
             System.arraycopy(start, 0, bytes, 0, start.length);
@@ -93,7 +93,7 @@ final class RateLimitFilter implements Filter {
             return this;
         }
 
-        FieldLine text(String ascii) {
+        HeaderLineBuilder text(String ascii) {
             room(ascii.length());
             for (int i = 0; i < ascii.length(); i++) {
                 bytes[length++] = (byte) ascii.charAt(i);
@@ -102,7 +102,7 @@ final class RateLimitFilter implements Filter {
         }
 
         /** @param value negative values are written as 0 */
-        FieldLine number(long value) {
+        HeaderLineBuilder number(long value) {
             room(Digits.MAX);
             length = Digits.write(bytes, length, Math.max(0, value));
             return this;
@@ -124,7 +124,7 @@ final class RateLimitFilter implements Filter {
     }
 
     /** A limiter with its precomputed headers and per-plan overrides. Immutable. */
-    static final class RateLimitTerms {
+    static final class CompiledRateLimit {
         final Limiter limiter;
 
         /** The header line that describes the limit, without the line ending. */
@@ -134,21 +134,21 @@ final class RateLimitFilter implements Filter {
         final byte[] lineStart;
 
         private final String[] plans;
-        private final RateLimitTerms[] ofPlans;
+        private final CompiledRateLimit[] ofPlans;
 
-        RateLimitTerms(Policy.RateLimit policy, Limiters limiters) {
+        CompiledRateLimit(Policy.RateLimit policy, Limiters limiters) {
             limiter = limiters.of(policy);
             long window = Math.max(1, (long) Math.ceil(policy.burst() / policy.ratePerSecond()));
             policyLine = ascii("RateLimit-Policy: \"" + policy.name() + "\";q=" + policy.burst() + ";w=" + window);
             lineStart = ascii("RateLimit: \"" + policy.name() + "\";r=");
             plans = policy.plans().keySet().toArray(String[]::new);
             ofPlans = policy.plans().keySet().stream()
-                    .map(plan -> new RateLimitTerms(policy.ofPlan(plan), limiters))
-                    .toArray(RateLimitTerms[]::new);
+                    .map(plan -> new CompiledRateLimit(policy.ofPlan(plan), limiters))
+                    .toArray(CompiledRateLimit[]::new);
         }
 
         /** @param consumer null if unauthenticated */
-        RateLimitTerms of(@Nullable ConsumerPlan consumer) {
+        CompiledRateLimit of(@Nullable ConsumerPlan consumer) {
             if (consumer != null) {
                 for (int i = 0; i < plans.length; i++) {
                     if (plans[i].equals(consumer.plan())) {

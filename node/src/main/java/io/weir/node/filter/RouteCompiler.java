@@ -93,7 +93,7 @@ final class RouteCompiler {
         return new RoutePlan(
                 plans.size(),
                 "ambiguous-path",
-                chain.refusing(List.of(), problem),
+                chain.rejecting(List.of(), problem),
                 new Action.Respond(problem.status(), "", "text/plain"),
                 WeightedTargets.NONE,
                 Optional.empty(),
@@ -139,7 +139,9 @@ final class RouteCompiler {
         plans.add(new RoutePlan(
                 plans.size(),
                 route.name(),
-                action instanceof Action.Respond fixed ? chain.answering(filters, route.policies(), fixed) : filters,
+                action instanceof Action.Respond fixed
+                        ? chain.withFixedResponse(filters, route.policies(), fixed)
+                        : filters,
                 action,
                 targets,
                 route.rewrite(),
@@ -183,7 +185,7 @@ final class RouteCompiler {
                     version.to());
             plans.add(plan(api, version));
         }
-        Match everything = match(api, VersionNotices.begin(api) + "/**");
+        Match everything = match(api, VersionNotices.basePath(api) + "/**");
         if (api.versioning().by() == Api.By.PATH) {
             if (byDefault != RouteTable.NONE) {
                 specs.add(RouteSpec.of(everything, byDefault));
@@ -298,7 +300,7 @@ final class RouteCompiler {
         return new RoutePlan(
                 plans.size(),
                 api.name() + "/unknown-version",
-                chain.refusing(api.policies(), problem),
+                chain.rejecting(api.policies(), problem),
                 new Action.Respond(problem.status(), "", "text/plain"),
                 WeightedTargets.NONE,
                 Optional.empty(),

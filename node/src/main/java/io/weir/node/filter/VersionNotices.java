@@ -26,7 +26,7 @@ final class VersionNotices {
                         date -> lines.append("Sunset: ").append(httpDate(date)).append("\r\n"));
         if (!lines.isEmpty()) {
             successor(api, version).ifPresent(next -> lines.append("Link: <")
-                    .append(place(api, next))
+                    .append(versionUrl(api, next))
                     .append(">; rel=\"successor-version\"\r\n"));
         }
         return lines.toString().getBytes(StandardCharsets.US_ASCII);
@@ -59,7 +59,7 @@ final class VersionNotices {
     }
 
     /** The successor's URL. Versions selected by header or media type have no URL of their own. */
-    private static String place(Api api, Api.Version version) {
+    private static String versionUrl(Api api, Api.Version version) {
         String path = api.path();
         return switch (api.versioning().by()) {
             case PATH -> versionPath(api, version);
@@ -70,11 +70,11 @@ final class VersionNotices {
 
     /** {@code /orders/v1} */
     static String versionPath(Api api, Api.Version version) {
-        return begin(api) + "/" + version.name();
+        return basePath(api) + "/" + version.name();
     }
 
     /** The API's path without a trailing slash. */
-    static String begin(Api api) {
+    static String basePath(Api api) {
         String path = api.path();
         return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }

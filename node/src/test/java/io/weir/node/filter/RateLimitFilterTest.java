@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
-import io.weir.node.filter.RateLimitFilter.RateLimitTerms;
+import io.weir.node.filter.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitAnswer;
 import io.weir.node.testkit.Allocations;
@@ -109,7 +109,7 @@ final class RateLimitFilterTest {
         Map<String, FakeLimiter> asked = new HashMap<>();
         RateLimitFilter filter = new RateLimitFilter(
                 policy.key(),
-                new RateLimitTerms(policy, of -> asked.computeIfAbsent(of.name(), any -> new FakeLimiter())),
+                new CompiledRateLimit(policy, of -> asked.computeIfAbsent(of.name(), any -> new FakeLimiter())),
                 new byte[0]);
         TestExchange exchange = TestExchange.of("GET /").identifiedAs(ConsumerPlan.declared("acme", Set.of(), plan));
         filter.onRequest(exchange);
@@ -168,7 +168,9 @@ final class RateLimitFilterTest {
         Policy.RateLimit policy =
                 new Policy.RateLimit("five", new RequestKey(kind, name), 5, 10, Policy.WhenOwnerLost.SHARE);
         return new RateLimitFilter(
-                policy.key(), new RateLimitTerms(policy, any -> limiter), "the route".getBytes(StandardCharsets.UTF_8));
+                policy.key(),
+                new CompiledRateLimit(policy, any -> limiter),
+                "the route".getBytes(StandardCharsets.UTF_8));
     }
 
     private static final class FakeLimiter implements Limiter {
