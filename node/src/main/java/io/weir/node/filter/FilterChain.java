@@ -106,7 +106,7 @@ final class FilterChain implements PolicyModule.Gateway {
         }
         opensAll = Set.copyOf(Guards.opens(policies.values()));
         identityFields = IdentityFields.of(document);
-        dropIdentity = new DropFieldsFilter(identityFields);
+        dropIdentity = new StripIdentityHeadersFilter(identityFields);
         hostCredentials = new HostCredentials(document);
         deniesWithoutRule = document.defaults().deniesWithoutRule();
         addCoreFilters(factories);

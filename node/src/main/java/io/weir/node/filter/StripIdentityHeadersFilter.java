@@ -8,10 +8,10 @@ import io.weir.protocol.http.FieldName;
  * Strips identity headers from client requests. Backends trust them, so clients must not set them on any route, even
  * one without authentication.
  */
-final class DropFieldsFilter implements Filter {
+final class StripIdentityHeadersFilter implements Filter {
     private final FieldName[] fields;
 
-    DropFieldsFilter(FieldName[] fields) {
+    StripIdentityHeadersFilter(FieldName[] fields) {
         this.fields = fields;
     }
 
