@@ -290,7 +290,7 @@ final class FilterChain implements PolicyModule.Gateway {
         List<FieldEdits> all = new ArrayList<>();
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.request()));
         all.add(own);
-        return FieldEditing.merge(all);
+        return HeaderEditMerger.merge(all);
     }
 
     /** Edits of the response: those of the policies, then {@code own}. */
@@ -306,7 +306,7 @@ final class FilterChain implements PolicyModule.Gateway {
         policies(names).forEach(policy -> all.add(new FieldEdits(Map.of(), Map.of(), policy.removedResponseHeaders())));
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.response()));
         all.add(own);
-        return FieldEditing.merge(all);
+        return HeaderEditMerger.merge(all);
     }
 
     /** Headers added to responses that lack them, unless {@code edits} affect them. */
@@ -331,7 +331,7 @@ final class FilterChain implements PolicyModule.Gateway {
         List<FieldEdits> all = new ArrayList<>();
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.response()));
         all.add(own);
-        return FieldEditing.merge(all);
+        return HeaderEditMerger.merge(all);
     }
 
     @SuppressWarnings("unchecked") // the lists are kept by the class of their items

@@ -216,7 +216,7 @@ final class RouteCompiler {
         policies.addAll(version.policies());
         String name = api.name() + "/" + version.name();
         WeightedTargets targets = targets(version.to());
-        FieldEdits response = FieldEditing.merge(List.of(
+        FieldEdits response = HeaderEditMerger.merge(List.of(
                 chain.responseOfOther(end.policies(), end.response()), chain.response(policies, version.response())));
         return new RoutePlan(
                 plans.size(),
@@ -236,7 +236,7 @@ final class RouteCompiler {
                 version.to(),
                 targets,
                 Optional.empty(),
-                FieldEditing.merge(List.of(
+                HeaderEditMerger.merge(List.of(
                         chain.request(policies, version.request()), chain.request(end.policies(), end.request()))),
                 response,
                 missing(api, policies, response),

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Merges a sequence of header edits into one equivalent edit. */
-final class FieldEditing {
-    private FieldEditing() {}
+final class HeaderEditMerger {
+    private HeaderEditMerger() {}
 
     static FieldEdits merge(List<FieldEdits> inOrder) {
         FieldEdits merged = FieldEdits.NONE;

@@ -12,13 +12,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-final class FieldEditingTest {
+final class HeaderEditMergerTest {
     private static final String[] NAMES = {"X-A", "x-a", "X-B", "X-C"};
 
     @Test
     void nothingMergedIsNothing() {
-        assertThat(FieldEditing.merge(List.of())).isEqualTo(FieldEdits.NONE);
-        assertThat(FieldEditing.merge(List.of(FieldEdits.NONE, FieldEdits.NONE)))
+        assertThat(HeaderEditMerger.merge(List.of())).isEqualTo(FieldEdits.NONE);
+        assertThat(HeaderEditMerger.merge(List.of(FieldEdits.NONE, FieldEdits.NONE)))
                 .isEqualTo(FieldEdits.NONE);
     }
 
@@ -36,7 +36,7 @@ final class FieldEditingTest {
             for (FieldEdits each : edits) {
                 oneByOne = applied(each, oneByOne);
             }
-            assertThat(applied(FieldEditing.merge(edits), message))
+            assertThat(applied(HeaderEditMerger.merge(edits), message))
                     .as("seed %s: %s", seed, edits)
                     .isEqualTo(oneByOne);
         }
