@@ -176,7 +176,7 @@ final class RouteCompiler {
                 byDefault = plans.size();
             }
             if (api.versioning().by() == Api.By.PATH) {
-                String path = VersionNotices.versionPath(api, version) + "/**";
+                String path = DeprecationHeaders.versionPath(api, version) + "/**";
                 specs.add(RouteSpec.of(match(api, path), plans.size()));
             }
             guard(
@@ -185,7 +185,7 @@ final class RouteCompiler {
                     version.to());
             plans.add(plan(api, version));
         }
-        Match everything = match(api, VersionNotices.basePath(api) + "/**");
+        Match everything = match(api, DeprecationHeaders.basePath(api) + "/**");
         if (api.versioning().by() == Api.By.PATH) {
             if (byDefault != RouteTable.NONE) {
                 specs.add(RouteSpec.of(everything, byDefault));
@@ -240,7 +240,7 @@ final class RouteCompiler {
                         chain.request(policies, version.request()), chain.request(end.policies(), end.request()))),
                 response,
                 missing(api, policies, response),
-                VersionNotices.lines(api, version),
+                DeprecationHeaders.lines(api, version),
                 List.of(),
                 api.name(),
                 version.name());
@@ -286,7 +286,7 @@ final class RouteCompiler {
                 chain.request(policies, version.request()),
                 response,
                 missing(api, policies, response),
-                VersionNotices.lines(api, version),
+                DeprecationHeaders.lines(api, version),
                 List.of(),
                 api.name(),
                 version.name());
@@ -316,7 +316,7 @@ final class RouteCompiler {
     private Map<String, String> missing(Api api, List<String> policies, FieldEdits response) {
         Map<String, String> missing = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         missing.putAll(chain.missing(policies, response));
-        VersionNotices.varies(api).ifPresent(name -> missing.put("Vary", name));
+        DeprecationHeaders.varies(api).ifPresent(name -> missing.put("Vary", name));
         return missing;
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class VersionNoticesTest {
+final class DeprecationHeadersTest {
     private static final Api.Version OLD = version("v1", "2026-06-01", "2027-01-01", false);
     private static final Api.Version NEW = version("v2", null, null, true);
 
@@ -49,11 +49,11 @@ final class VersionNoticesTest {
     }
 
     private static Optional<Api.Version> successor(Api.Version version, List<Api.Version> all) {
-        return VersionNotices.successor(api(Api.By.PATH, "", all), version);
+        return DeprecationHeaders.successor(api(Api.By.PATH, "", all), version);
     }
 
     private static String lines(Api.By by, String name, Api.Version version, List<Api.Version> all) {
-        return new String(VersionNotices.lines(api(by, name, all), version), StandardCharsets.US_ASCII);
+        return new String(DeprecationHeaders.lines(api(by, name, all), version), StandardCharsets.US_ASCII);
     }
 
     private static Api api(Api.By by, String name, List<Api.Version> versions) {

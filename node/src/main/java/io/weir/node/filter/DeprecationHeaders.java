@@ -12,8 +12,8 @@ import java.util.Optional;
  * The lifecycle headers of an API version: {@code Deprecation} (RFC 9745), {@code Sunset} (RFC 8594) and a {@code Link}
  * to the successor (RFC 5829). Dates mean midnight UTC.
  */
-final class VersionNotices {
-    private VersionNotices() {}
+final class DeprecationHeaders {
+    private DeprecationHeaders() {}
 
     /** Encoded header lines; empty if the version has neither deprecation nor sunset. */
     static byte[] lines(Api api, Api.Version version) {
