@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled condition of an {@link AccessRule}. Immutable. */
 interface Access {
-    Truth ask(Subject subject);
+    Truth evaluate(Subject subject);
 
     /**
      * For a denied caller, the scopes that would satisfy the condition, all else unchanged (RFC 6750 §3.1). An empty
      * set means that scopes do not matter; an empty optional, that none would help.
      */
     default Optional<Set<String>> scopes(Subject subject) {
-        return ask(subject) == Truth.YES ? Optional.of(Set.of()) : Optional.empty();
+        return evaluate(subject) == Truth.YES ? Optional.of(Set.of()) : Optional.empty();
     }
 
     static Access of(AccessRule rule) {
@@ -34,7 +34,7 @@ interface Access {
             return new AnyAccess(each(any.items()));
         } else if (rule instanceof AccessRule.Not not) {
             Access item = of(not.item());
-            return subject -> item.ask(subject).negated();
+            return subject -> item.evaluate(subject).negated();
         } else if (rule instanceof AccessRule.Certificate certificate) {
             return new CertificateAccess(certificate);
         } else if (rule instanceof AccessRule.Method method) {
@@ -78,10 +78,10 @@ interface Access {
         }
 
         @Override
-        public Truth ask(Subject subject) {
+        public Truth evaluate(Subject subject) {
             Truth truth = Truth.of(items.length > 0);
             for (Access item : items) {
-                truth = truth.and(item.ask(subject));
+                truth = truth.and(item.evaluate(subject));
                 if (truth == Truth.NO) {
                     break;
                 }
@@ -112,10 +112,10 @@ interface Access {
         }
 
         @Override
-        public Truth ask(Subject subject) {
+        public Truth evaluate(Subject subject) {
             Truth truth = Truth.NO;
             for (Access item : items) {
-                truth = truth.or(item.ask(subject));
+                truth = truth.or(item.evaluate(subject));
                 if (truth == Truth.YES) {
                     break;
                 }
@@ -164,7 +164,7 @@ interface Access {
         }
 
         @Override
-        public Truth ask(Subject caller) {
+        public Truth evaluate(Subject caller) {
             X509Certificate certificate = caller.certificate();
             return certificate == null ? Truth.UNKNOWN : read.get(certificate, this::compare);
         }
@@ -202,25 +202,25 @@ interface Access {
      */
     final class ClaimAccess implements Access {
         private final String name;
-        private final String[] way;
+        private final String[] path;
         private final String value;
 
         ClaimAccess(AccessRule.Claim rule) {
             name = rule.name();
-            way = rule.name().split("\\.", -1);
+            path = rule.name().split("\\.", -1);
             value = rule.value();
         }
 
         @Override
-        public Truth ask(Subject subject) {
+        public Truth evaluate(Subject subject) {
             Object claim = subject.claim(name);
-            return compare(claim == null && way.length > 1 ? atTheEnd(subject) : claim);
+            return compare(claim == null && path.length > 1 ? resolvePath(subject) : claim);
         }
 
-        private @Nullable Object atTheEnd(Subject subject) {
-            Object found = subject.claim(way[0]);
-            for (int i = 1; i < way.length; i++) {
-                found = found instanceof Map<?, ?> map ? map.get(way[i]) : null;
+        private @Nullable Object resolvePath(Subject subject) {
+            Object found = subject.claim(path[0]);
+            for (int i = 1; i < path.length; i++) {
+                found = found instanceof Map<?, ?> map ? map.get(path[i]) : null;
             }
             return found;
         }
@@ -254,7 +254,7 @@ interface Access {
         }
 
         @Override
-        public Truth ask(Subject subject) {
+        public Truth evaluate(Subject subject) {
             Optional<Boolean> holds = expression.evaluate(subject);
             return holds.isPresent() ? Truth.of(holds.get()) : Truth.UNKNOWN;
         }
@@ -273,7 +273,7 @@ interface Access {
         }
 
         @Override
-        public Truth ask(Subject subject) {
+        public Truth evaluate(Subject subject) {
             String method = subject.method();
             for (String one : methods) {
                 if (one.equals(method)) {
@@ -295,7 +295,7 @@ interface Access {
         }
 
         @Override
-        public Truth ask(Subject subject) {
+        public Truth evaluate(Subject subject) {
             return subject.isKnown() ? Truth.of(subject.hasScope(scope)) : Truth.UNKNOWN;
         }
 

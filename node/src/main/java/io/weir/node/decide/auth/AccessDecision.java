@@ -13,7 +13,7 @@ public final class AccessDecision {
 
     /** Only {@link Truth#YES} allows the request. {@link Truth#UNKNOWN}: more information about the caller might. */
     public Truth decide(Subject subject) {
-        return access.ask(subject);
+        return access.evaluate(subject);
     }
 
     /** The scopes that would admit a denied caller (RFC 6750 §3.1); empty if none would help. */

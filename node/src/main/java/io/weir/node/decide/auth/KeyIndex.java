@@ -11,7 +11,7 @@ import java.util.List;
  */
 public final class KeyIndex {
     /** No consumer has the key. */
-    public static final int NOBODY = -1;
+    public static final int NOT_FOUND = -1;
 
     private static final byte[] FREE = new byte[0];
 
@@ -48,7 +48,7 @@ public final class KeyIndex {
             slot = (slot + 1) & (hashes.length - 1);
             hash = hashes[slot];
         }
-        return NOBODY;
+        return NOT_FOUND;
     }
 
     private int slot(byte[] hash) {

@@ -9,37 +9,37 @@ import java.util.function.IntConsumer;
  */
 public sealed interface Need {
     /** The evaluation state of a credential or subtree. */
-    enum Standing {
+    enum State {
         /** Not evaluated yet. */
         OPEN,
         MET,
         UNMET
     }
 
-    Standing standing(Standing[] credentials);
+    State state(State[] credentials);
 
     /** Whether {@code credential} can still affect the result; if not, it can be skipped. */
-    boolean needs(int credential, Standing[] credentials);
+    boolean needs(int credential, State[] credentials);
 
     /** Once met, passes {@code taker} the credentials that form the identity, the one that names it first. */
-    void identities(Standing[] credentials, IntConsumer taker);
+    void identities(State[] credentials, IntConsumer taker);
 
     /** The number of the last credential. */
     int last();
 
     record One(int credential) implements Need {
         @Override
-        public Standing standing(Standing[] credentials) {
+        public State state(State[] credentials) {
             return credentials[credential];
         }
 
         @Override
-        public boolean needs(int other, Standing[] credentials) {
-            return other == credential && credentials[credential] == Standing.OPEN;
+        public boolean needs(int other, State[] credentials) {
+            return other == credential && credentials[credential] == State.OPEN;
         }
 
         @Override
-        public void identities(Standing[] credentials, IntConsumer taker) {
+        public void identities(State[] credentials, IntConsumer taker) {
             taker.accept(credential);
         }
 
@@ -56,27 +56,27 @@ public sealed interface Need {
         }
 
         @Override
-        public Standing standing(Standing[] credentials) {
-            Standing all = Standing.UNMET;
+        public State state(State[] credentials) {
+            State all = State.UNMET;
             for (int i = 0; i < parts.size(); i++) {
-                Standing part = parts.get(i).standing(credentials);
-                if (part == Standing.MET) {
+                State part = parts.get(i).state(credentials);
+                if (part == State.MET) {
                     return part;
                 }
-                all = part == Standing.OPEN ? part : all;
+                all = part == State.OPEN ? part : all;
             }
             return all;
         }
 
         @Override
-        public boolean needs(int credential, Standing[] credentials) {
-            return part(parts, credential, credentials, Standing.MET);
+        public boolean needs(int credential, State[] credentials) {
+            return part(parts, credential, credentials, State.MET);
         }
 
         @Override
-        public void identities(Standing[] credentials, IntConsumer taker) {
+        public void identities(State[] credentials, IntConsumer taker) {
             for (Need part : parts) {
-                if (part.standing(credentials) == Standing.MET) {
+                if (part.state(credentials) == State.MET) {
                     part.identities(credentials, taker);
                     return;
                 }
@@ -96,25 +96,25 @@ public sealed interface Need {
         }
 
         @Override
-        public Standing standing(Standing[] credentials) {
-            Standing all = Standing.MET;
+        public State state(State[] credentials) {
+            State all = State.MET;
             for (int i = 0; i < parts.size(); i++) {
-                Standing part = parts.get(i).standing(credentials);
-                if (part == Standing.UNMET) {
+                State part = parts.get(i).state(credentials);
+                if (part == State.UNMET) {
                     return part;
                 }
-                all = part == Standing.OPEN ? part : all;
+                all = part == State.OPEN ? part : all;
             }
             return all;
         }
 
         @Override
-        public boolean needs(int credential, Standing[] credentials) {
-            return part(parts, credential, credentials, Standing.UNMET);
+        public boolean needs(int credential, State[] credentials) {
+            return part(parts, credential, credentials, State.UNMET);
         }
 
         @Override
-        public void identities(Standing[] credentials, IntConsumer taker) {
+        public void identities(State[] credentials, IntConsumer taker) {
             parts.forEach(part -> part.identities(credentials, taker));
         }
 
@@ -125,13 +125,13 @@ public sealed interface Need {
     }
 
     /** @param decides the state with which an earlier part short-circuits the result */
-    private static boolean part(List<Need> parts, int credential, Standing[] credentials, Standing decides) {
+    private static boolean part(List<Need> parts, int credential, State[] credentials, State decides) {
         for (int i = 0; i < parts.size(); i++) {
             Need part = parts.get(i);
             if (credential <= part.last()) {
                 return part.needs(credential, credentials);
             }
-            if (part.standing(credentials) == decides) {
+            if (part.state(credentials) == decides) {
                 return false;
             }
         }

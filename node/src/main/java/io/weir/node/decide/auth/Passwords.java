@@ -18,7 +18,7 @@ public final class Passwords {
     public static final int MAX_LENGTH = 256;
 
     /** Bcrypt ignores further bytes, so different passwords would compare equal. */
-    private static final int BCRYPT_LONGEST = 72;
+    private static final int BCRYPT_MAX_BYTES = 72;
 
     /** OWASP's second choice for argon2id: as strong as its first, in less memory. */
     private static final int MEMORY_KIB = 19_456;
@@ -30,7 +30,7 @@ public final class Passwords {
     /** @param password UTF-8 */
     public static boolean matches(PasswordHash hash, byte[] password) {
         if (hash instanceof PasswordHash.Bcrypt bcrypt) {
-            byte[] counted = password.length > BCRYPT_LONGEST ? new byte[0] : password;
+            byte[] counted = password.length > BCRYPT_MAX_BYTES ? new byte[0] : password;
             return OpenBSDBCrypt.checkPassword(bcrypt.text(), counted) && counted == password;
         }
         if (hash instanceof PasswordHash.Argon2id argon2) {

@@ -1,7 +1,7 @@
 package io.weir.node.decide.auth;
 
-import io.weir.node.decide.auth.TokenRules.TokenVerdict.Bad;
 import io.weir.node.decide.auth.TokenRules.TokenVerdict.Flaw;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict.Invalid;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.support.Claims;
 import java.util.List;
@@ -35,13 +35,13 @@ public record TokenRules(
     }
 
     /** @param typ the token's type header; empty if absent */
-    public TokenVerdict judge(String typ, Map<String, Object> claims) {
+    public TokenVerdict validate(String typ, Map<String, Object> claims) {
         Flaw flaw = flaw(typ, claims);
-        return flaw == null ? times(claims) : new Bad(flaw);
+        return flaw == null ? times(claims) : new Invalid(flaw);
     }
 
     /** Whether the claims name this issuer, and one of the audiences. */
-    public boolean isMeant(Map<String, Object> claims) {
+    public boolean matchesIssuerAndAudience(Map<String, Object> claims) {
         return (issuer.isEmpty() || issuer.equals(claims.get("iss")))
                 && (audiences.isEmpty() || isForUs(claims.get("aud")));
     }
@@ -83,23 +83,23 @@ public record TokenRules(
             if (claims.containsKey(name)) {
                 Long seconds = Claims.seconds(claims.get(name));
                 if (seconds == null) {
-                    return new Bad(Flaw.TIME);
+                    return new Invalid(Flaw.TIME);
                 }
                 from = Math.max(from, seconds - leewaySeconds);
             }
         }
         Long end = claims.containsKey("exp") ? Claims.seconds(claims.get("exp")) : Long.valueOf(Long.MAX_VALUE);
         if (end == null) {
-            return new Bad(Flaw.TIME);
+            return new Invalid(Flaw.TIME);
         }
         Long issued = Claims.seconds(claims.get("iat"));
         if (maxAgeSeconds > 0) {
             if (issued == null) {
-                return new Bad(Flaw.ENDLESS);
+                return new Invalid(Flaw.ENDLESS);
             }
             end = Math.min(end, issued + maxAgeSeconds);
         }
-        return end == Long.MAX_VALUE ? new Bad(Flaw.ENDLESS) : new TokenVerdict.Good(from, end + leewaySeconds);
+        return end == Long.MAX_VALUE ? new Invalid(Flaw.ENDLESS) : new TokenVerdict.Valid(from, end + leewaySeconds);
     }
 
     /** The result of validating a token's claims. */
@@ -108,14 +108,14 @@ public record TokenRules(
          * Valid from {@code fromSeconds} until before {@code untilSeconds} (Unix time, leeway included). Only the time
          * needs rechecking.
          */
-        record Good(long fromSeconds, long untilSeconds) implements TokenVerdict {
+        record Valid(long fromSeconds, long untilSeconds) implements TokenVerdict {
             public boolean holdsAt(long nowSeconds) {
                 return nowSeconds >= fromSeconds && nowSeconds < untilSeconds;
             }
         }
 
         /** Permanently invalid. */
-        record Bad(Flaw flaw) implements TokenVerdict {
+        record Invalid(Flaw flaw) implements TokenVerdict {
             public DenialReason reason() {
                 return reasonOf(flaw);
             }

@@ -1,9 +1,9 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Authenticator.Stripping;
-import io.weir.node.filter.auth.Guesses.Guess;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
+import io.weir.node.filter.auth.Guesses.FailedLogin;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.RequestHead;
@@ -16,7 +16,7 @@ import java.util.Locale;
 final class ApiKeyAuthenticator implements Authenticator {
     private final Credential.ApiKey place;
     private final Consumers consumers;
-    private final Stripping stripping;
+    private final CredentialStripper stripping;
     private final Guesses guesses;
     private final FieldName field;
     /** Also matches the spellings that CGI treats as the same header. */
@@ -25,7 +25,7 @@ final class ApiKeyAuthenticator implements Authenticator {
     private final byte[] name;
     private final byte[] scheme;
 
-    ApiKeyAuthenticator(Credential.ApiKey place, AuthenticatorParts parts) {
+    ApiKeyAuthenticator(Credential.ApiKey place, AuthenticatorContext parts) {
         this.place = place;
         consumers = parts.consumers();
         stripping = parts.stripping();
@@ -37,12 +37,12 @@ final class ApiKeyAuthenticator implements Authenticator {
     }
 
     @Override
-    public Result examine(FilterContext exchange, Later later) {
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
         long range = take(exchange);
         if (range < 0) {
             return Result.ABSENT;
         }
-        if (guesses.isRefused(exchange, "")) {
+        if (guesses.rejectIfBlocked(exchange, "")) {
             return Result.ANSWERED;
         }
         byte[] buffer = exchange.head().buffer();
@@ -51,7 +51,7 @@ final class ApiKeyAuthenticator implements Authenticator {
         Result result = place.place() == Credential.Place.QUERY
                 ? consumers.byEncodedKey(buffer, start, end)
                 : consumers.byKey(buffer, start, end);
-        return result == Consumers.UNKNOWN ? new Result.Wrong(new Guess("", start, end)) : result;
+        return result == Consumers.UNKNOWN ? new Result.InvalidCredential(new FailedLogin("", start, end)) : result;
     }
 
     @Override
@@ -63,7 +63,7 @@ final class ApiKeyAuthenticator implements Authenticator {
     public void withhold(FilterContext exchange) {
         long range = find(exchange.head());
         if (range >= 0
-                && consumers.knowsKey(
+                && consumers.containsKey(
                         exchange.head().buffer(),
                         (int) (range >>> 32),
                         (int) range,
@@ -82,14 +82,14 @@ final class ApiKeyAuthenticator implements Authenticator {
         long range = find(exchange.head());
         if (range >= 0) {
             switch (place.place()) {
-                case HEADER -> stripping.field(exchange, field);
+                case HEADER -> stripping.header(exchange, field);
                 case QUERY -> stripping.parameter(exchange, place.name());
                 case COOKIE -> stripping.cookie(exchange, place.name());
             }
         }
         if (place.place() == Credential.Place.HEADER
                 && scheme.length == 0
-                && Schemes.hasTwin(exchange.head(), field, spellings)) {
+                && Schemes.hasCgiAlias(exchange.head(), field, spellings)) {
             // Never verified, so dropped even if the policy forwards credentials.
             exchange.request().removeClientHeader(spellings);
         }
@@ -99,7 +99,7 @@ final class ApiKeyAuthenticator implements Authenticator {
     @Override
     public boolean isRepeated(RequestHead head) {
         return switch (place.place()) {
-            case HEADER -> Schemes.isRepeated(head, field) || Schemes.hasTwin(head, field, spellings);
+            case HEADER -> Schemes.isRepeated(head, field) || Schemes.hasCgiAlias(head, field, spellings);
             case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), name);
             case COOKIE -> Cookies.isRepeated(head, place.name());
         };

@@ -3,12 +3,12 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
 import io.weir.node.decide.auth.Need;
-import io.weir.node.decide.auth.Need.Standing;
+import io.weir.node.decide.auth.Need.State;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.filter.auth.Authenticator.Stripping;
-import io.weir.node.filter.auth.IdentityFields.ForwardedFields;
+import io.weir.node.filter.auth.IdentityFields.IdentityHeaderTemplates;
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.DenialReason;
@@ -47,7 +47,7 @@ public final class AuthenticateFilter implements Filter {
 
     private final boolean forwards;
     private final Need need;
-    private final ForwardedFields forwarded;
+    private final IdentityHeaderTemplates forwarded;
     private final Revocations revocations;
     private final Freshness freshness;
     private final Guesses guesses;
@@ -57,7 +57,7 @@ public final class AuthenticateFilter implements Filter {
             List<Authenticator> authenticators,
             List<Authenticator> strippers,
             Need need,
-            ForwardedFields forwarded,
+            IdentityHeaderTemplates forwarded,
             Revocations revocations,
             Guesses guesses) {
         this.guesses = guesses;
@@ -69,7 +69,7 @@ public final class AuthenticateFilter implements Filter {
         this.forwards = !strippers.isEmpty();
         this.strippers = forwards ? strippers.toArray(Authenticator[]::new) : this.authenticators;
         this.wanted = authenticators.stream()
-                .map(Authenticator::wanted)
+                .map(Authenticator::acceptSignature)
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(", "));
@@ -83,21 +83,21 @@ public final class AuthenticateFilter implements Filter {
             Policy.Authenticate policy, Consumers consumers, CompilerPorts ports, AuthenticationState state) {
         List<Authenticator> authenticators = new ArrayList<>();
         Guesses guesses = state.guesses(policy.guessing());
-        Stripping stripping = new Stripping(policy.forwardCredentials());
-        AuthenticatorParts parts = new AuthenticatorParts(consumers, ports, state, stripping, guesses);
+        CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());
+        AuthenticatorContext parts = new AuthenticatorContext(consumers, ports, state, stripping, guesses);
         Need need = need(policy.requirement(), parts, authenticators);
         List<Authenticator> strippers = new ArrayList<>();
         if (policy.forwardCredentials()) {
             need(
                     policy.requirement(),
-                    new AuthenticatorParts(consumers, ports, state, new Stripping(false), guesses),
+                    new AuthenticatorContext(consumers, ports, state, new CredentialStripper(false), guesses),
                     strippers);
         }
-        ForwardedFields forwarded = new ForwardedFields(policy.forward());
+        IdentityHeaderTemplates forwarded = new IdentityHeaderTemplates(policy.forward());
         return new AuthenticateFilter(authenticators, strippers, need, forwarded, ports.revocations(), guesses);
     }
 
-    private static Need need(Requirement requirement, AuthenticatorParts parts, List<Authenticator> made) {
+    private static Need need(Requirement requirement, AuthenticatorContext parts, List<Authenticator> made) {
         if (requirement instanceof Requirement.One one) {
             made.add(Authenticators.of(one.credential(), parts));
             return new Need.One(made.size() - 1);
@@ -107,7 +107,7 @@ public final class AuthenticateFilter implements Filter {
                 : new Need.AllOf(needs(((Requirement.AllOf) requirement).items(), parts, made));
     }
 
-    private static List<Need> needs(List<Requirement> items, AuthenticatorParts parts, List<Authenticator> made) {
+    private static List<Need> needs(List<Requirement> items, AuthenticatorContext parts, List<Authenticator> made) {
         return items.stream().map(item -> need(item, parts, made)).toList();
     }
 
@@ -174,17 +174,17 @@ public final class AuthenticateFilter implements Filter {
         return guesses;
     }
 
-    Outcome conclude(FilterContext exchange, Need needed, Result[] results, Standing[] standings) {
-        if (needed.standing(standings) != Standing.MET) {
+    Outcome conclude(FilterContext exchange, Need needed, Result[] results, State[] standings) {
+        if (needed.state(standings) != State.MET) {
             if (isUndecided(results)) {
                 exchange.deny(UNAVAILABLE);
                 return Outcome.ANSWERED;
             }
-            return refuse(exchange, needed, results, standings);
+            return reject(exchange, needed, results, standings);
         }
         List<Identity> found = new ArrayList<>(1);
         needed.identities(standings, credential -> {
-            if (results[credential] instanceof Result.Known known) {
+            if (results[credential] instanceof Result.ValidCredential known) {
                 found.add(known.identity());
             }
         });
@@ -200,12 +200,12 @@ public final class AuthenticateFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    private Outcome refuse(FilterContext exchange, Need needed, Result[] results, Standing[] standings) {
+    private Outcome reject(FilterContext exchange, Need needed, Result[] results, State[] standings) {
         for (int i = 0; i < results.length; i++) {
             LoginPages pages = authenticators[i].login();
-            if (pages != null && results[i] instanceof Result.Stranger) {
+            if (pages != null && results[i] instanceof Result.UnknownSubject) {
                 exchange.log().denialReason(reason(results));
-                return pages.refuse(exchange, STRANGER);
+                return pages.reject(exchange, STRANGER);
             }
         }
         Outcome begun = beginLogin(exchange, needed, results, standings, results.length);
@@ -225,13 +225,13 @@ public final class AuthenticateFilter implements Filter {
      * @return null if there is no such login or the request is not a browser navigation
      */
     @Nullable
-    Outcome beginLogin(FilterContext exchange, Need needed, Result[] results, Standing[] standings, int end) {
-        if (logins.length == 0 || !LoginPages.wantsPage(exchange.head())) {
+    Outcome beginLogin(FilterContext exchange, Need needed, Result[] results, State[] standings, int end) {
+        if (logins.length == 0 || !LoginPages.isNavigation(exchange.head())) {
             return null;
         }
         for (int i = 0; i < end; i++) {
             LoginPages pages = authenticators[i].login();
-            if (pages != null && results[i] instanceof Result.Absent && wouldDo(i, needed, standings)) {
+            if (pages != null && results[i] instanceof Result.Absent && couldSatisfy(i, needed, standings)) {
                 return pages.begin(exchange);
             }
         }
@@ -241,10 +241,10 @@ public final class AuthenticateFilter implements Filter {
     /** The reason for the first invalid credential. */
     private static DenialReason reason(Result[] results) {
         for (Result result : results) {
-            if (result instanceof Result.Wrong wrong) {
+            if (result instanceof Result.InvalidCredential wrong) {
                 return wrong.reason();
             }
-            if (result instanceof Result.Stranger) {
+            if (result instanceof Result.UnknownSubject) {
                 return DenialReason.UNKNOWN_CONSUMER;
             }
         }
@@ -252,10 +252,10 @@ public final class AuthenticateFilter implements Filter {
     }
 
     /** Whether adding this credential could satisfy the requirement. */
-    private static boolean wouldDo(int credential, Need needed, Standing[] standings) {
-        Standing[] with = standings.clone();
-        with[credential] = Standing.MET;
-        return needed.standing(with) != Standing.UNMET;
+    private static boolean couldSatisfy(int credential, Need needed, State[] standings) {
+        State[] with = standings.clone();
+        with[credential] = State.MET;
+        return needed.state(with) != State.UNMET;
     }
 
     /**
@@ -264,8 +264,8 @@ public final class AuthenticateFilter implements Filter {
      * @return null if there is no login or the request is not a browser navigation
      */
     @Nullable
-    Outcome askToLogIn(FilterContext exchange) {
-        return logins.length > 0 && LoginPages.wantsPage(exchange.head()) ? logins[0].begin(exchange) : null;
+    Outcome redirectToLogin(FilterContext exchange) {
+        return logins.length > 0 && LoginPages.isNavigation(exchange.head()) ? logins[0].begin(exchange) : null;
     }
 
     /** A credential that could not be checked must not be reported as invalid. */
@@ -304,7 +304,7 @@ public final class AuthenticateFilter implements Filter {
     private void challenge(FilterContext exchange, @Nullable Result[] results) {
         Set<String> challenges = new LinkedHashSet<>();
         for (int i = 0; i < authenticators.length; i++) {
-            challenges.add(authenticators[i].challenge(results[i] instanceof Result.Wrong));
+            challenges.add(authenticators[i].challenge(results[i] instanceof Result.InvalidCredential));
         }
         challenges.remove("");
         challenges.forEach(challenge -> exchange.response().addHeader("WWW-Authenticate", challenge));

@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.auth.Guesses.Guess;
+import io.weir.node.filter.auth.Guesses.FailedLogin;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -10,7 +10,7 @@ import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies one kind of credential and strips it from the forwarded request ({@link Stripping}), whatever the result.
+ * Verifies one kind of credential and strips it from the forwarded request ({@link CredentialStripper}), whatever the result.
  * Thread-safe; runs on the exchange's loop and never blocks.
  */
 interface Authenticator {
@@ -18,58 +18,58 @@ interface Authenticator {
         /** The request has no credential of this kind. */
         record Absent() implements Result {}
 
-        record Known(Identity identity) implements Result {}
+        record ValidCredential(Identity identity) implements Result {}
 
         /** Admitted without an identity. */
-        record Nobody() implements Result {}
+        record AnonymousAccess() implements Result {}
 
         /**
          * The credential is invalid. Clients never see the reason.
          *
          * @param guess set if it counts as a failed login
          */
-        record Wrong(@Nullable Guess guess, DenialReason reason) implements Result {
-            Wrong(@Nullable Guess guess) {
+        record InvalidCredential(@Nullable FailedLogin guess, DenialReason reason) implements Result {
+            InvalidCredential(@Nullable FailedLogin guess) {
                 this(guess, DenialReason.WRONG_CREDENTIAL);
             }
 
-            static Wrong because(DenialReason reason) {
-                return new Wrong(null, reason);
+            static InvalidCredential because(DenialReason reason) {
+                return new InvalidCredential(null, reason);
             }
         }
 
         /** Valid at its issuer, but the subject is not admitted here, so a new one would not help. */
-        record Stranger() implements Result {}
+        record UnknownSubject() implements Result {}
 
         /** The credential cannot be checked now. It is neither accepted nor reported as invalid. */
         record Unavailable() implements Result {}
 
         /** A response was sent ({@link FilterContext#deny} or {@link FilterContext#answer}); no further credential is checked. */
-        record Answered() implements Result {}
+        record Responded() implements Result {}
 
-        /** {@link Later#examined} will be called, once, on the exchange's loop, after {@link #examine} has returned. */
+        /** {@link AuthCallback#onResult} will be called, once, on the exchange's loop, after {@link #authenticate} has returned. */
         record Pending() implements Result {}
 
         Absent ABSENT = new Absent();
-        Nobody NOBODY = new Nobody();
-        Wrong WRONG = new Wrong(null);
-        Stranger STRANGER = new Stranger();
+        AnonymousAccess NOBODY = new AnonymousAccess();
+        InvalidCredential WRONG = new InvalidCredential(null);
+        UnknownSubject STRANGER = new UnknownSubject();
         Unavailable UNAVAILABLE = new Unavailable();
-        Answered ANSWERED = new Answered();
+        Responded ANSWERED = new Responded();
         Pending PENDING = new Pending();
     }
 
     /** Receives an asynchronous result. */
-    interface Later {
+    interface AuthCallback {
         /** @param result not {@link Result.Pending} */
-        void examined(Result result);
+        void onResult(Result result);
     }
 
-    Result examine(FilterContext exchange, Later later);
+    Result authenticate(FilterContext exchange, AuthCallback later);
 
     /** Strips the credential after another has decided the request. Override this if verification is costly. */
     default void strip(FilterContext exchange) {
-        examine(exchange, tooLate -> {});
+        authenticate(exchange, tooLate -> {});
     }
 
     /**
@@ -97,16 +97,16 @@ interface Authenticator {
     String challenge(boolean wrong);
 
     /** The {@code Accept-Signature} value of a 401 (RFC 9421 §5.1); empty for none. */
-    default String wanted() {
+    default String acceptSignature() {
         return "";
     }
 
     /** The dependencies of one policy's authenticators. */
-    record AuthenticatorParts(
+    record AuthenticatorContext(
             Consumers consumers,
             CompilerPorts ports,
             AuthenticationState state,
-            Stripping stripping,
+            CredentialStripper stripping,
             Guesses guesses) {}
 
     /**
@@ -114,8 +114,8 @@ interface Authenticator {
      *
      * @param keeps whether the policy forwards verified credentials
      */
-    record Stripping(boolean keeps) {
-        void field(FilterContext exchange, FieldName name) {
+    record CredentialStripper(boolean keeps) {
+        void header(FilterContext exchange, FieldName name) {
             if (!keeps) {
                 exchange.request().removeClientHeader(name);
             }

@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
 import io.weir.node.decide.auth.CertificateNames;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.FilterContext;
 import java.security.cert.X509Certificate;
@@ -18,7 +18,7 @@ import java.util.Set;
 final class Authenticators {
     private Authenticators() {}
 
-    static Authenticator of(Credential credential, AuthenticatorParts parts) {
+    static Authenticator of(Credential credential, AuthenticatorContext parts) {
         if (credential instanceof Credential.ApiKey key) {
             return new ApiKeyAuthenticator(key, parts);
         }
@@ -70,7 +70,7 @@ final class Authenticators {
         MtlsAuthenticator(Credential.Mtls mtls, Consumers consumers) {
             by = mtls.by();
             for (Consumer consumer : consumers.all()) {
-                Result known = new Result.Known(consumers.named(consumer.name(), "mtls"));
+                Result known = new Result.ValidCredential(consumers.named(consumer.name(), "mtls"));
                 for (String certificate : consumer.certificates()) {
                     this.consumers.put(CertificateNames.declared(by, certificate), known);
                 }
@@ -78,13 +78,13 @@ final class Authenticators {
             if (by == Credential.By.SUBJECT_CN) {
                 for (Consumer consumer : consumers.all()) {
                     this.consumers.putIfAbsent(
-                            consumer.name(), new Result.Known(consumers.named(consumer.name(), "mtls")));
+                            consumer.name(), new Result.ValidCredential(consumers.named(consumer.name(), "mtls")));
                 }
             }
         }
 
         @Override
-        public Result examine(FilterContext exchange, Later later) {
+        public Result authenticate(FilterContext exchange, AuthCallback later) {
             ClientTls tls = exchange.tls();
             if (tls == null || tls.clientChain().isEmpty()) {
                 return Result.ABSENT;
@@ -124,12 +124,12 @@ final class Authenticators {
         AnonymousAuthenticator(Credential.Anonymous anonymous, Consumers consumers) {
             result = anonymous
                     .consumer()
-                    .<Result>map(name -> new Result.Known(consumers.named(name, METHOD)))
+                    .<Result>map(name -> new Result.ValidCredential(consumers.named(name, METHOD)))
                     .orElse(Result.NOBODY);
         }
 
         @Override
-        public Result examine(FilterContext exchange, Later later) {
+        public Result authenticate(FilterContext exchange, AuthCallback later) {
             return result;
         }
 

@@ -60,8 +60,8 @@ public final class AuthorizeFilter implements Filter {
         if (truth == Truth.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
             exchange.log().denialReason(DenialReason.GROUPS_LEFT_OUT);
         }
-        if (mightBeSomebody(subject)) {
-            Outcome begun = authenticate == null ? null : authenticate.askToLogIn(exchange);
+        if (couldAuthenticate(subject)) {
+            Outcome begun = authenticate == null ? null : authenticate.redirectToLogin(exchange);
             if (begun != null) {
                 return begun;
             }
@@ -74,7 +74,7 @@ public final class AuthorizeFilter implements Filter {
         return Outcome.ANSWERED;
     }
 
-    private boolean mightBeSomebody(RequestSubject subject) {
+    private boolean couldAuthenticate(RequestSubject subject) {
         return !subject.isAuthenticated()
                 && !challenges.isEmpty()
                 && decision.decide(subject.withoutCaller()) == Truth.UNKNOWN;
@@ -83,8 +83,9 @@ public final class AuthorizeFilter implements Filter {
     /** If the token lacks only scopes, lists them so that the client can get another (RFC 6750 §3.1). */
     private void askForScopes(FilterContext exchange, RequestSubject subject) {
         Identity identity = exchange.identity();
-        Set<String> needed =
-                identity != null && TokenAuthenticator.hasShown(identity) ? decision.neededScopes(subject) : Set.of();
+        Set<String> needed = identity != null && TokenAuthenticator.isTokenIdentity(identity)
+                ? decision.neededScopes(subject)
+                : Set.of();
         if (!needed.isEmpty()) {
             exchange.response()
                     .addHeader(
@@ -187,7 +188,7 @@ public final class AuthorizeFilter implements Filter {
                 case Variables.METHOD -> method();
                 case Variables.HOST -> head.text(head.hostStart(), head.hostEnd());
                 case Variables.PATH -> head.text(head.pathStart(), head.pathEnd());
-                case Variables.HEADERS -> new RequestFields(head, hidden);
+                case Variables.HEADERS -> new RequestHeaderMap(head, hidden);
                 case Variables.SECURE -> exchange.isSecure();
                 case Variables.ROUTE -> exchange.route().name();
                 case Variables.ADDRESS -> IpAddress.text(head.clientAddress());
@@ -226,7 +227,7 @@ public final class AuthorizeFilter implements Filter {
          * A lazy view of the request headers by lower-case name; repeated values are comma-joined (RFC 9110 §5.3). Omits
          * credentials, which are secret, and identity headers, which clients could forge.
          */
-        private static final class RequestFields extends AbstractMap<String, String> {
+        private static final class RequestHeaderMap extends AbstractMap<String, String> {
             private static final FieldName[] SECRET = {
                 FieldName.of("authorization"), FieldName.of("proxy-authorization"), FieldName.of("cookie")
             };
@@ -235,7 +236,7 @@ public final class AuthorizeFilter implements Filter {
             private final FieldName[] hidden;
 
             /** @param hidden further headers to omit */
-            RequestFields(RequestHead head, FieldName[] hidden) {
+            RequestHeaderMap(RequestHead head, FieldName[] hidden) {
                 this.head = head;
                 this.hidden = hidden;
             }

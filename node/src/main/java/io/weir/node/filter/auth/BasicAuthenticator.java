@@ -7,9 +7,9 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.PasswordHash;
 import io.weir.node.decide.auth.BasicCredentials;
 import io.weir.node.decide.auth.Passwords;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Authenticator.Stripping;
-import io.weir.node.filter.auth.Guesses.Guess;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
+import io.weir.node.filter.auth.Guesses.FailedLogin;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.StagingException;
@@ -46,7 +46,7 @@ final class BasicAuthenticator implements Authenticator {
     private static final byte[] SCHEME = {'b', 'a', 's', 'i', 'c'};
 
     private final String challenge;
-    private final Stripping stripping;
+    private final CredentialStripper stripping;
     private final PasswordChecks checks;
     private final Guesses guesses;
     private final Map<String, Login> logins = new HashMap<>();
@@ -54,7 +54,7 @@ final class BasicAuthenticator implements Authenticator {
 
     private record Login(String hashText, PasswordHash hash, Result known) {}
 
-    BasicAuthenticator(Credential.Basic basic, AuthenticatorParts parts) {
+    BasicAuthenticator(Credential.Basic basic, AuthenticatorContext parts) {
         challenge = "Basic realm=\"" + basic.realm() + "\", charset=\"UTF-8\"";
         stripping = parts.stripping();
         checks = parts.state().passwords();
@@ -68,7 +68,9 @@ final class BasicAuthenticator implements Authenticator {
     private void add(Consumer.Basic basic, Consumers consumers, String consumer) {
         PasswordHash hash = PasswordHash.parse(basic.password())
                 .orElseThrow(() -> new IllegalArgumentException("consumer \"" + consumer + "\" has no password hash"));
-        add(basic.username(), new Login(basic.password(), hash, new Result.Known(consumers.named(consumer, METHOD))));
+        add(
+                basic.username(),
+                new Login(basic.password(), hash, new Result.ValidCredential(consumers.named(consumer, METHOD))));
     }
 
     private boolean add(String username, Login login) {
@@ -77,7 +79,7 @@ final class BasicAuthenticator implements Authenticator {
     }
 
     /** Reads an htpasswd file. A user with a consumer's name is that consumer. */
-    private void addAll(String file, AuthenticatorParts parts) {
+    private void addAll(String file, AuthenticatorContext parts) {
         String text = new String(parts.ports().files().read(file, MAX_BYTES), StandardCharsets.UTF_8);
         int number = 0;
         for (String line : text.split("\\R", -1)) {
@@ -96,7 +98,7 @@ final class BasicAuthenticator implements Authenticator {
             Identity identity = parts.consumers().find(name) == null
                     ? parts.consumers().undeclared(name, METHOD)
                     : parts.consumers().named(name, METHOD);
-            if (!add(name, new Login(hashText, hash, new Result.Known(identity)))) {
+            if (!add(name, new Login(hashText, hash, new Result.ValidCredential(identity)))) {
                 throw new StagingException(
                         file + ", line " + number + ": the user \"" + name + "\" has a password already");
             }
@@ -104,27 +106,27 @@ final class BasicAuthenticator implements Authenticator {
     }
 
     @Override
-    public Result examine(FilterContext exchange, Later later) {
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
         RequestHead head = exchange.head();
         long range = Schemes.find(head, AUTHORIZATION, SCHEME);
         if (range < 0) {
             return Result.ABSENT;
         }
-        stripping.field(exchange, AUTHORIZATION);
+        stripping.header(exchange, AUTHORIZATION);
         BasicCredentials sent = BasicCredentials.parse(head.buffer(), (int) (range >>> 32), (int) range);
         if (sent == null || hashes.isEmpty()) {
             return Result.WRONG;
         }
-        if (guesses.isRefused(exchange, sent.username())) {
+        if (guesses.rejectIfBlocked(exchange, sent.username())) {
             return Result.ANSWERED;
         }
-        return check(exchange, sent, new Guess(sent.username(), (int) (range >>> 32), (int) range), later);
+        return check(exchange, sent, new FailedLogin(sent.username(), (int) (range >>> 32), (int) range), later);
     }
 
     @Override
     public void strip(FilterContext exchange) {
         if (Schemes.find(exchange.head(), AUTHORIZATION, SCHEME) >= 0) {
-            stripping.field(exchange, AUTHORIZATION);
+            stripping.header(exchange, AUTHORIZATION);
         }
     }
 
@@ -135,7 +137,7 @@ final class BasicAuthenticator implements Authenticator {
         BasicCredentials sent =
                 range < 0 ? null : BasicCredentials.parse(head.buffer(), (int) (range >>> 32), (int) range);
         if (sent != null && logins.containsKey(sent.username())) {
-            stripping.field(exchange, AUTHORIZATION);
+            stripping.header(exchange, AUTHORIZATION);
         }
     }
 
@@ -144,8 +146,8 @@ final class BasicAuthenticator implements Authenticator {
         return Schemes.isRepeated(head, AUTHORIZATION);
     }
 
-    private Result check(FilterContext exchange, BasicCredentials sent, Guess guess, Later later) {
-        Result wrong = new Result.Wrong(guess);
+    private Result check(FilterContext exchange, BasicCredentials sent, FailedLogin guess, AuthCallback later) {
+        Result wrong = new Result.InvalidCredential(guess);
         Login login = logins.get(sent.username());
         Login hashed = login == null ? hashes.get(checks.choose(sent.username(), hashes.size())) : login;
         Result good = login == null ? wrong : login.known;
@@ -156,7 +158,7 @@ final class BasicAuthenticator implements Authenticator {
                 return answer.join() ? good : wrong;
             }
             answer.whenCompleteAsync(
-                    (matches, failed) -> later.examined(failed != null ? Result.WRONG : isTrue(matches) ? good : wrong),
+                    (matches, failed) -> later.onResult(failed != null ? Result.WRONG : isTrue(matches) ? good : wrong),
                     exchange.loop());
             return Result.PENDING;
         } catch (RejectedExecutionException full) {
@@ -184,12 +186,12 @@ final class BasicAuthenticator implements Authenticator {
         private static final Duration KEPT = Duration.ofMinutes(5);
 
         private final Executor workers;
-        private final AsyncCache<Question, Boolean> answers =
+        private final AsyncCache<CheckKey, Boolean> results =
                 Caffeine.newBuilder().maximumSize(MAX).expireAfterWrite(KEPT).buildAsync();
         private final ThreadLocal<Mac> mac;
 
         /** Half of a MAC. Finding a collision takes 2^64 online attempts. */
-        private record Question(long high, long low) {}
+        private record CheckKey(long high, long low) {}
 
         PasswordChecks(Executor workers) {
             this.workers = workers;
@@ -217,8 +219,8 @@ final class BasicAuthenticator implements Authenticator {
          * @throws RejectedExecutionException if the queue is full
          */
         CompletableFuture<Boolean> check(String username, String hashText, PasswordHash hash, byte[] password) {
-            Question question = question(username, hashText, password);
-            return answers.get(
+            CheckKey question = question(username, hashText, password);
+            return results.get(
                     question, (asked, pool) -> CompletableFuture.supplyAsync(() -> matches(hash, password), workers));
         }
 
@@ -236,14 +238,14 @@ final class BasicAuthenticator implements Authenticator {
             return Math.floorMod(ByteBuffer.wrap(digest).getInt(), below);
         }
 
-        private Question question(String username, String hashText, byte[] password) {
+        private CheckKey question(String username, String hashText, byte[] password) {
             Mac own = mac.get();
             own.update(username.getBytes(StandardCharsets.UTF_8));
             own.update((byte) 0);
             own.update(hashText.getBytes(StandardCharsets.UTF_8));
             own.update((byte) 0);
             ByteBuffer digest = ByteBuffer.wrap(own.doFinal(password));
-            return new Question(digest.getLong(), digest.getLong());
+            return new CheckKey(digest.getLong(), digest.getLong());
         }
     }
 }

@@ -29,7 +29,7 @@ public final class Consumers {
     private static final String API_KEY = "api-key";
 
     /** The key is not in the configuration. Only such keys count as failed logins. */
-    static final Result UNKNOWN = new Result.Wrong(null);
+    static final Result UNKNOWN = new Result.InvalidCredential(null);
 
     private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
 
@@ -87,7 +87,7 @@ public final class Consumers {
                 key.sha256(),
                 key.notBefore().map(Instant::toEpochMilli).orElse(Long.MIN_VALUE),
                 key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE),
-                new Result.Known(owner.allowing(key.scopes()).during(tenure)));
+                new Result.ValidCredential(owner.allowing(key.scopes()).during(tenure)));
     }
 
     private Identity identity(ConsumerPlan plan, String method) {
@@ -137,7 +137,7 @@ public final class Consumers {
             return Result.WRONG;
         }
         int found = find(buffer, start, end);
-        if (found == KeyIndex.NOBODY) {
+        if (found == KeyIndex.NOT_FOUND) {
             return UNKNOWN;
         }
         Key key = keys[found];
@@ -157,11 +157,11 @@ public final class Consumers {
     }
 
     /** Whether the key is configured, valid or not. */
-    boolean knowsKey(byte[] buffer, int start, int end, boolean encoded) {
+    boolean containsKey(byte[] buffer, int start, int end, boolean encoded) {
         byte[] key = encoded ? SCRATCH.get().key : buffer;
         int from = encoded ? 0 : start;
         int to = encoded ? QueryBytes.decode(buffer, start, end, key) : end;
-        return to >= from && to - from <= MAX_KEY_LENGTH && find(key, from, to) != KeyIndex.NOBODY;
+        return to >= from && to - from <= MAX_KEY_LENGTH && find(key, from, to) != KeyIndex.NOT_FOUND;
     }
 
     /** Like {@link #byKey} for a percent-encoded key from a query. */

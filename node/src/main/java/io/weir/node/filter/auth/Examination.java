@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.node.decide.auth.Need;
-import io.weir.node.decide.auth.Need.Standing;
+import io.weir.node.decide.auth.Need.State;
 import io.weir.node.filter.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter.Outcome;
@@ -10,13 +10,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the credentials of one request in order. Runs on the exchange's loop. */
-final class Examination implements Authenticator.Later {
+final class Examination implements Authenticator.AuthCallback {
     private final AuthenticateFilter filter;
     private final FilterContext exchange;
     private final Authenticator[] authenticators;
     private final Need need;
     private final Authenticator.Result[] results;
-    private final Standing[] standings;
+    private final State[] standings;
     private int next;
     private boolean wrong;
     private boolean waits;
@@ -27,9 +27,9 @@ final class Examination implements Authenticator.Later {
         this.authenticators = authenticators;
         this.need = need;
         results = new Authenticator.Result[authenticators.length];
-        standings = new Standing[authenticators.length];
+        standings = new State[authenticators.length];
         Arrays.fill(results, Authenticator.Result.ABSENT);
-        Arrays.fill(standings, Standing.OPEN);
+        Arrays.fill(standings, State.OPEN);
     }
 
     Outcome run() {
@@ -47,7 +47,7 @@ final class Examination implements Authenticator.Later {
                     return begun;
                 }
             }
-            Authenticator.Result result = authenticator.examine(exchange, this);
+            Authenticator.Result result = authenticator.authenticate(exchange, this);
             if (result instanceof Authenticator.Result.Pending) {
                 waits = true;
                 return Outcome.WAIT;
@@ -61,15 +61,15 @@ final class Examination implements Authenticator.Later {
     }
 
     @Override
-    public void examined(Authenticator.Result result) {
+    public void onResult(Authenticator.Result result) {
         if (!waits) {
             throw new IllegalStateException("a result arrived for a check that is not pending");
         }
         waits = false;
-        goOn(take(result));
+        resume(take(result));
     }
 
-    private void goOn(Outcome taken) {
+    private void resume(Outcome taken) {
         Outcome outcome = taken == Outcome.CONTINUE ? run() : taken;
         if (outcome != Outcome.WAIT) {
             exchange.resume(outcome);
@@ -78,24 +78,25 @@ final class Examination implements Authenticator.Later {
 
     /** Records a result. A failed login is counted before any response is sent. */
     private Outcome take(Authenticator.Result examined) {
-        DenialReason flaw = flaw(examined);
-        Authenticator.Result result = flaw == null ? examined : Authenticator.Result.Wrong.because(flaw);
-        if (result instanceof Authenticator.Result.Wrong || result instanceof Authenticator.Result.Unavailable) {
+        DenialReason flaw = denialReason(examined);
+        Authenticator.Result result = flaw == null ? examined : Authenticator.Result.InvalidCredential.because(flaw);
+        if (result instanceof Authenticator.Result.InvalidCredential
+                || result instanceof Authenticator.Result.Unavailable) {
             wrong = true;
             filter.strip(next, exchange);
         }
         results[next] = result;
         standings[next] = standing(result);
         next++;
-        if (result instanceof Authenticator.Result.Wrong mistaken && mistaken.guess() != null) {
-            return charged(filter.guesses().charge(exchange, mistaken.guess(), pause -> goOn(charged(pause))));
+        if (result instanceof Authenticator.Result.InvalidCredential mistaken && mistaken.guess() != null) {
+            return charged(filter.guesses().charge(exchange, mistaken.guess(), pause -> resume(charged(pause))));
         }
-        return result instanceof Authenticator.Result.Answered ? Outcome.ANSWERED : Outcome.CONTINUE;
+        return result instanceof Authenticator.Result.Responded ? Outcome.ANSWERED : Outcome.CONTINUE;
     }
 
     /** The reason to reject an otherwise valid credential, or null. */
-    private @Nullable DenialReason flaw(Authenticator.Result examined) {
-        if (!(examined instanceof Authenticator.Result.Known known)) {
+    private @Nullable DenialReason denialReason(Authenticator.Result examined) {
+        if (!(examined instanceof Authenticator.Result.ValidCredential known)) {
             return null;
         }
         if (filter.isRevoked(known.identity())) {
@@ -111,15 +112,14 @@ final class Examination implements Authenticator.Later {
         if (pauseNanos == 0) {
             return Outcome.CONTINUE;
         }
-        Guesses.refuse(exchange, pauseNanos);
+        Guesses.reject(exchange, pauseNanos);
         return Outcome.ANSWERED;
     }
 
     /** A request with an invalid credential is never admitted as anonymous. */
-    private Standing standing(Authenticator.Result result) {
-        boolean good = result instanceof Authenticator.Result.Known || result instanceof Authenticator.Result.Nobody;
-        return good && !(wrong && authenticators[next] instanceof AnonymousAuthenticator)
-                ? Standing.MET
-                : Standing.UNMET;
+    private State standing(Authenticator.Result result) {
+        boolean good = result instanceof Authenticator.Result.ValidCredential
+                || result instanceof Authenticator.Result.AnonymousAccess;
+        return good && !(wrong && authenticators[next] instanceof AnonymousAuthenticator) ? State.MET : State.UNMET;
     }
 }

@@ -1,8 +1,8 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Authenticator.Stripping;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.token.IdentityProviders.TrustedCalls;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.FilterContext;
@@ -30,7 +30,7 @@ final class ForwardAuthenticator implements Authenticator {
     private static final FieldName AUTHORIZATION = FieldName.of("authorization");
     private static final int MAX_BYTES = 64 * 1024;
     /** Limit on concurrent calls. */
-    private static final int MAX_ASKED = 5_000;
+    private static final int MAX_CONCURRENT_CALLS = 5_000;
     /** Response headers relayed to the client. */
     private static final List<String> PASSED_ON =
             List.of("Location", "WWW-Authenticate", "Set-Cookie", "Cache-Control", "Retry-After");
@@ -38,32 +38,33 @@ final class ForwardAuthenticator implements Authenticator {
     private final Credential.ForwardAuth policy;
     private final TrustedCalls calls;
     private final Consumers consumers;
-    private final ForwardedQuestion question;
-    private final FieldName[] told;
+    private final AuthRequestBuilder question;
+    private final FieldName[] identityHeaders;
     private final boolean usesAuthorization;
-    private final Stripping stripping;
-    private final AtomicInteger asking = new AtomicInteger();
+    private final CredentialStripper stripping;
+    private final AtomicInteger activeCalls = new AtomicInteger();
 
-    ForwardAuthenticator(Credential.ForwardAuth policy, AuthenticatorParts parts) {
+    ForwardAuthenticator(Credential.ForwardAuth policy, AuthenticatorContext parts) {
         this.policy = policy;
         this.calls = parts.ports().providers().calls(policy.trust());
         this.consumers = parts.consumers();
-        this.question = new ForwardedQuestion(policy.requestFields());
+        this.question = new AuthRequestBuilder(policy.requestFields());
         this.usesAuthorization = policy.requestFields().stream().anyMatch("Authorization"::equalsIgnoreCase);
         this.stripping = parts.stripping();
-        this.told = policy.responseFields().stream().map(FieldName::loose).toArray(FieldName[]::new);
+        this.identityHeaders =
+                policy.responseFields().stream().map(FieldName::loose).toArray(FieldName[]::new);
     }
 
     @Override
-    public Result examine(FilterContext exchange, Later later) {
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
         strip(exchange);
-        if (asking.incrementAndGet() > MAX_ASKED) {
-            asking.decrementAndGet();
+        if (activeCalls.incrementAndGet() > MAX_CONCURRENT_CALLS) {
+            activeCalls.decrementAndGet();
             return undecided();
         }
         ask(exchange).whenComplete((reply, failure) -> exchange.loop().execute(() -> {
-            asking.decrementAndGet();
-            later.examined(reply == null ? undecided() : decided(exchange, reply));
+            activeCalls.decrementAndGet();
+            later.onResult(reply == null ? undecided() : decided(exchange, reply));
         }));
         return Result.PENDING;
     }
@@ -86,11 +87,11 @@ final class ForwardAuthenticator implements Authenticator {
     /** Strips headers that only the auth server may set, and credentials meant for it. */
     @Override
     public void strip(FilterContext exchange) {
-        for (FieldName name : told) {
+        for (FieldName name : identityHeaders) {
             exchange.request().removeClientHeader(name);
         }
         if (usesAuthorization) {
-            stripping.field(exchange, AUTHORIZATION);
+            stripping.header(exchange, AUTHORIZATION);
         }
     }
 
@@ -106,16 +107,16 @@ final class ForwardAuthenticator implements Authenticator {
     private Result decided(FilterContext exchange, HttpCalls.Reply reply) {
         int status = reply.status();
         if (status >= 200 && status < 300) {
-            return letIn(exchange, reply);
+            return admit(exchange, reply);
         }
         if (status < 300 || status >= 500 || status == 304) {
             return undecided();
         }
-        passOn(exchange, reply);
+        relay(exchange, reply);
         return Result.ANSWERED;
     }
 
-    private Result letIn(FilterContext exchange, HttpCalls.Reply reply) {
+    private Result admit(FilterContext exchange, HttpCalls.Reply reply) {
         StringBuilder lines = new StringBuilder();
         for (String name : policy.responseFields()) {
             String value = first(reply, name);
@@ -127,7 +128,7 @@ final class ForwardAuthenticator implements Authenticator {
             exchange.request().addLines(lines.toString().getBytes(StandardCharsets.US_ASCII));
         }
         String consumer = policy.consumerField().map(name -> first(reply, name)).orElse("");
-        return consumer.isEmpty() ? Result.NOBODY : new Result.Known(identity(consumer));
+        return consumer.isEmpty() ? Result.NOBODY : new Result.ValidCredential(identity(consumer));
     }
 
     private Identity identity(String name) {
@@ -136,7 +137,7 @@ final class ForwardAuthenticator implements Authenticator {
                 : consumers.named(name, "forward-auth");
     }
 
-    private static void passOn(FilterContext exchange, HttpCalls.Reply reply) {
+    private static void relay(FilterContext exchange, HttpCalls.Reply reply) {
         for (String name : PASSED_ON) {
             for (String value : reply.fields().getOrDefault(lower(name), List.of())) {
                 exchange.response().addHeader(name, value);
@@ -156,14 +157,14 @@ final class ForwardAuthenticator implements Authenticator {
     }
 
     /** Builds the request to the auth server. Immutable. */
-    private static final class ForwardedQuestion {
+    private static final class AuthRequestBuilder {
         private static final FieldName COOKIE = FieldName.of("cookie");
 
         private final List<String> copied;
         private final FieldName[] names;
 
         /** @param copied request headers sent unchanged */
-        ForwardedQuestion(List<String> copied) {
+        AuthRequestBuilder(List<String> copied) {
             this.copied = copied;
             this.names = copied.stream().map(FieldName::of).toArray(FieldName[]::new);
         }

@@ -30,7 +30,7 @@ import javax.crypto.spec.SecretKeySpec;
  * credential is not counted and costs one lookup in a usually empty table. Thread-safe, never blocks.
  */
 final class Guesses {
-    /** {@link Taker#charged} will be called. */
+    /** {@link ChargeCallback#charged} will be called. */
     static final long WAIT = -1;
 
     /** For policies without a failure limit. */
@@ -46,11 +46,11 @@ final class Guesses {
     private static final int MAX_SEEN = 10_000;
 
     private final Limiter[] limiters;
-    private final Map<GuessKey, Long> untilNanos = new ConcurrentHashMap<>();
-    private final GuessPrints prints = new GuessPrints();
+    private final Map<FailureKey, Long> untilNanos = new ConcurrentHashMap<>();
+    private final FailureKeys prints = new FailureKeys();
 
     /** Recently counted credentials. A client that repeats an obsolete key is not guessing. */
-    private final Cache<GuessKey, Boolean> seen = Caffeine.newBuilder()
+    private final Cache<FailureKey, Boolean> seen = Caffeine.newBuilder()
             .maximumSize(MAX_SEEN)
             .expireAfterWrite(Duration.ofMinutes(10))
             .build();
@@ -76,27 +76,27 @@ final class Guesses {
     }
 
     /** Receives the result of an asynchronous charge. */
-    interface Taker {
+    interface ChargeCallback {
         /** @param pauseNanos how long to block further attempts; 0 if within the limits */
         void charged(long pauseNanos);
     }
 
     /** Whether the client is blocked, entirely or for {@code name} (may be empty). If so, sends the response. */
-    boolean isRefused(FilterContext exchange, String name) {
+    boolean rejectIfBlocked(FilterContext exchange, String name) {
         if (untilNanos.isEmpty()) {
             return false;
         }
         long longest = 0;
-        for (GuessKey key : prints.keys(exchange.head().clientAddress(), name)) {
+        for (FailureKey key : prints.keys(exchange.head().clientAddress(), name)) {
             longest = Math.max(longest, pause(key));
         }
         if (longest > 0) {
-            refuse(exchange, longest);
+            reject(exchange, longest);
         }
         return longest > 0;
     }
 
-    private long pause(GuessKey key) {
+    private long pause(FailureKey key) {
         Long until = untilNanos.get(key);
         if (until == null) {
             return 0;
@@ -108,7 +108,7 @@ final class Guesses {
         return Math.max(0, left);
     }
 
-    static void refuse(FilterContext exchange, long pauseNanos) {
+    static void reject(FilterContext exchange, long pauseNanos) {
         long seconds = (pauseNanos - 1) / NANOS_PER_SECOND + 1;
         exchange.response().addHeader("Retry-After", Long.toString(seconds));
         exchange.deny(TOO_MANY);
@@ -118,12 +118,12 @@ final class Guesses {
      * Counts a failure. Returns the block time in nanoseconds (0 for none) or {@link #WAIT}, in which case {@code
      * taker} is called once on the exchange's loop after this returns.
      */
-    long charge(FilterContext exchange, Guess guess, Taker taker) {
+    long charge(FilterContext exchange, FailedLogin guess, ChargeCallback taker) {
         if (limiters.length == 0) {
             return 0;
         }
         byte[] address = exchange.head().clientAddress();
-        GuessKey print = prints.of(address, guess, exchange.head().buffer());
+        FailureKey print = prints.of(address, guess, exchange.head().buffer());
         if (seen.getIfPresent(print) != null) {
             return 0;
         }
@@ -133,12 +133,12 @@ final class Guesses {
     /** Charges the limits from the widest to the narrowest, which bounds the state that one address can create. */
     private final class Charge implements Limiter.Waiter {
         private final FilterContext exchange;
-        private final List<GuessKey> keys;
-        private final GuessKey print;
-        private final Taker taker;
+        private final List<FailureKey> keys;
+        private final FailureKey print;
+        private final ChargeCallback taker;
         private int next;
 
-        Charge(FilterContext exchange, List<GuessKey> keys, GuessKey print, Taker taker) {
+        Charge(FilterContext exchange, List<FailureKey> keys, FailureKey print, ChargeCallback taker) {
             this.exchange = exchange;
             this.keys = new ArrayList<>(keys);
             this.print = print;
@@ -184,7 +184,7 @@ final class Guesses {
         }
     }
 
-    private void remember(GuessKey key, long pauseNanos) {
+    private void remember(FailureKey key, long pauseNanos) {
         long now = System.nanoTime();
         if (untilNanos.size() >= MAX_PAUSED) {
             untilNanos.values().removeIf(until -> until - now <= 0);
@@ -198,7 +198,7 @@ final class Guesses {
      * Derives limit keys, identical on every node, and credential fingerprints. A fingerprint is a MAC under a random
      * per-process key and does not reveal the credential. Thread-safe.
      */
-    private static final class GuessPrints {
+    private static final class FailureKeys {
         private static final int IPV6_BYTES = 16;
         private static final int IPV6_NETWORK_BYTES = 8;
         private static final int NAME_BYTES = 16;
@@ -206,16 +206,16 @@ final class Guesses {
 
         private final SecretKeySpec macKey;
 
-        GuessPrints() {
+        FailureKeys() {
             byte[] drawn = new byte[32];
             new SecureRandom().nextBytes(drawn);
             macKey = new SecretKeySpec(drawn, "HmacSHA256");
         }
 
         /** Keys for the address (IPv6: its network, which one customer controls) and, if given, the name and the pair. */
-        List<GuessKey> keys(byte[] address, String name) {
+        List<FailureKey> keys(byte[] address, String name) {
             byte[] network = network(address);
-            GuessKey byAddress = key(0, network, new byte[0]);
+            FailureKey byAddress = key(0, network, new byte[0]);
             if (name.isEmpty()) {
                 return List.of(byAddress);
             }
@@ -228,16 +228,16 @@ final class Guesses {
             return address.length == IPV6_BYTES ? Arrays.copyOf(address, IPV6_NETWORK_BYTES) : address;
         }
 
-        private static GuessKey key(int kind, byte[] network, byte[] name) {
+        private static FailureKey key(int kind, byte[] network, byte[] name) {
             byte[] bytes = new byte[1 + network.length + name.length];
             bytes[0] = KINDS[kind];
             System.arraycopy(network, 0, bytes, 1, network.length);
             System.arraycopy(name, 0, bytes, 1 + network.length, name.length);
-            return GuessKey.of(bytes);
+            return FailureKey.of(bytes);
         }
 
         /** The fingerprint of {@code buffer[guess.start, guess.end)} sent from {@code address}. */
-        GuessKey of(byte[] address, Guess guess, byte[] buffer) {
+        FailureKey of(byte[] address, FailedLogin guess, byte[] buffer) {
             try {
                 Mac mac = Mac.getInstance("HmacSHA256");
                 mac.init(macKey);
@@ -246,7 +246,7 @@ final class Guesses {
                 mac.update(network);
                 mac.update((byte) (guess.name().isEmpty() ? 0 : 1));
                 mac.update(buffer, guess.start(), guess.end() - guess.start());
-                return GuessKey.of(mac.doFinal());
+                return FailureKey.of(mac.doFinal());
             } catch (GeneralSecurityException impossible) {
                 throw new IllegalStateException("this Java runtime lacks HmacSHA256", impossible);
             }
@@ -254,9 +254,9 @@ final class Guesses {
     }
 
     /** A binary key, stored as one character per byte. */
-    private record GuessKey(String text) {
-        static GuessKey of(byte[] bytes) {
-            return new GuessKey(new String(bytes, StandardCharsets.ISO_8859_1));
+    private record FailureKey(String text) {
+        static FailureKey of(byte[] bytes) {
+            return new FailureKey(new String(bytes, StandardCharsets.ISO_8859_1));
         }
 
         byte[] bytes() {
@@ -276,5 +276,5 @@ final class Guesses {
      * @param name the targeted user; empty if the credential has no name
      * @param start its offset in the head's buffer
      */
-    record Guess(String name, int start, int end) {}
+    record FailedLogin(String name, int start, int end) {}
 }

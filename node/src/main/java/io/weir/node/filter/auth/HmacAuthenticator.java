@@ -5,8 +5,8 @@ import io.weir.node.decide.signature.ContentDigest;
 import io.weir.node.decide.signature.HmacInput;
 import io.weir.node.decide.signature.HmacInput.HmacTerms;
 import io.weir.node.decide.signature.SignedRequest;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Guesses.Guess;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Guesses.FailedLogin;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
@@ -33,9 +33,9 @@ final class HmacAuthenticator implements Authenticator {
     private final Credential.Hmac policy;
     private final HmacTerms terms;
     private final SignatureKeys keys;
-    private final AuthenticatorParts parts;
+    private final AuthenticatorContext parts;
 
-    HmacAuthenticator(Credential.Hmac policy, AuthenticatorParts parts) {
+    HmacAuthenticator(Credential.Hmac policy, AuthenticatorContext parts) {
         this.policy = policy;
         this.parts = parts;
         long skew = policy.clockSkew().toSeconds();
@@ -45,13 +45,13 @@ final class HmacAuthenticator implements Authenticator {
     }
 
     @Override
-    public Result examine(FilterContext exchange, Later later) {
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
         RequestHead head = exchange.head();
         long range = find(head);
         if (range < 0) {
             return Result.ABSENT;
         }
-        parts.stripping().field(exchange, AUTHORIZATION);
+        parts.stripping().header(exchange, AUTHORIZATION);
         int start = (int) (range >>> 32);
         int end = (int) range;
         HmacInput input = HmacInput.parse(head.text(start, end));
@@ -62,10 +62,10 @@ final class HmacAuthenticator implements Authenticator {
         if (input == null || base == null || input.algorithm().isEmpty()) {
             return Result.WRONG;
         }
-        if (parts.guesses().isRefused(exchange, "")) {
+        if (parts.guesses().rejectIfBlocked(exchange, "")) {
             return Result.ANSWERED;
         }
-        Guess guess = new Guess("", start, end);
+        FailedLogin guess = new FailedLogin("", start, end);
         return new SignedExamination(exchange, later, parts, claim(input, base, request, guess)).begin();
     }
 
@@ -74,7 +74,7 @@ final class HmacAuthenticator implements Authenticator {
         return range < 0 ? Schemes.find(head, AUTHORIZATION, SIGNATURE) : range;
     }
 
-    private SignedExamination.Claim claim(HmacInput input, byte[] base, SignedRequest request, Guess guess) {
+    private SignedExamination.Claim claim(HmacInput input, byte[] base, SignedRequest request, FailedLogin guess) {
         return new SignedExamination.Claim(
                 keys.candidates(input.keyId(), input.algorithm()),
                 base,
@@ -108,7 +108,7 @@ final class HmacAuthenticator implements Authenticator {
     @Override
     public void strip(FilterContext exchange) {
         if (find(exchange.head()) >= 0) {
-            parts.stripping().field(exchange, AUTHORIZATION);
+            parts.stripping().header(exchange, AUTHORIZATION);
         }
     }
 
@@ -117,8 +117,8 @@ final class HmacAuthenticator implements Authenticator {
         RequestHead head = exchange.head();
         long range = find(head);
         HmacInput input = range < 0 ? null : HmacInput.parse(head.text((int) (range >>> 32), (int) range));
-        if (input != null && keys.knows(input.keyId())) {
-            parts.stripping().field(exchange, AUTHORIZATION);
+        if (input != null && keys.contains(input.keyId())) {
+            parts.stripping().header(exchange, AUTHORIZATION);
         }
     }
 

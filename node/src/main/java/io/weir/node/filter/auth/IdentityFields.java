@@ -33,14 +33,14 @@ public final class IdentityFields {
             if (policy instanceof Policy.Authenticate authenticate) {
                 names.addAll(ALWAYS);
                 names.addAll(authenticate.forward().keySet());
-                authenticate.requirement().credentials().forEach(credential -> names.addAll(toldBy(credential)));
+                authenticate.requirement().credentials().forEach(credential -> names.addAll(setBy(credential)));
             }
         }
         return names.stream().distinct().map(FieldName::loose).toArray(FieldName[]::new);
     }
 
     /** The headers that an auth server passes to backends, except credentials, which clients may send themselves. */
-    private static List<String> toldBy(Credential credential) {
+    private static List<String> setBy(Credential credential) {
         if (!(credential instanceof Credential.ForwardAuth forward)) {
             return List.of();
         }
@@ -69,12 +69,12 @@ public final class IdentityFields {
     }
 
     /** Renders a policy's {@code forward} headers for an identity. Immutable. */
-    static final class ForwardedFields {
+    static final class IdentityHeaderTemplates {
         private static final byte[] NONE = new byte[0];
 
         private final Map<String, IdentityTemplate> templates;
 
-        ForwardedFields(Map<String, IdentityTemplate> templates) {
+        IdentityHeaderTemplates(Map<String, IdentityTemplate> templates) {
             this.templates = templates;
         }
 
@@ -123,7 +123,7 @@ public final class IdentityFields {
         /** Nested objects are not rendered. */
         private static String claim(@Nullable Object value) {
             if (value instanceof Collection<?> values) {
-                boolean plain = values.stream().allMatch(ForwardedFields::isPlain);
+                boolean plain = values.stream().allMatch(IdentityHeaderTemplates::isPlain);
                 return plain
                         ? FieldTexts.list(values.stream().map(String::valueOf).toList())
                         : "";

@@ -82,7 +82,7 @@ final class LoginPages {
     }
 
     /** Whether this is a browser navigation rather than a script, form or image request. */
-    static boolean wantsPage(RequestHead head) {
+    static boolean isNavigation(RequestHead head) {
         if (head.method() != Method.GET && head.method() != Method.HEAD || head.indexOf(REQUESTED_WITH, 0) >= 0) {
             return false;
         }
@@ -97,17 +97,17 @@ final class LoginPages {
     Outcome serve(FilterContext exchange) {
         RequestHead head = exchange.head();
         if (isPath(head, callback)) {
-            return comeBack(exchange);
+            return handleCallback(exchange);
         }
         if (isPath(head, backChannelLogout)) {
             return endSessions(exchange);
         }
-        return isPath(head, login) ? begin(exchange, wanted(parameter(head, "to"))) : leave(exchange);
+        return isPath(head, login) ? begin(exchange, safeReturnUrl(parameter(head, "to"))) : handleLogout(exchange);
     }
 
     /** Starts a login that returns to the requested page. */
     Outcome begin(FilterContext exchange) {
-        return begin(exchange, asked(exchange.head()));
+        return begin(exchange, requestedUrl(exchange.head()));
     }
 
     private Outcome begin(FilterContext exchange, String returnTo) {
@@ -158,13 +158,13 @@ final class LoginPages {
     }
 
     /** The request's path and query, sanitized by {@link #onThisHost}. */
-    private static String asked(RequestHead head) {
+    private static String requestedUrl(RequestHead head) {
         String query = head.text(head.queryStart(), head.queryEnd());
         return onThisHost(head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query));
     }
 
     /** Sanitizes a client-supplied return URL against header injection. */
-    private static String wanted(String page) {
+    private static String safeReturnUrl(String page) {
         return page.startsWith("/") && page.chars().allMatch(c -> c > 0x20 && c < 0x7f) ? onThisHost(page) : "/";
     }
 
@@ -173,14 +173,14 @@ final class LoginPages {
         return "/" + page.replaceFirst("^/+", "");
     }
 
-    private Outcome comeBack(FilterContext exchange) {
+    private Outcome handleCallback(FilterContext exchange) {
         RequestHead head = exchange.head();
         String state = parameter(head, "state");
         boolean possible = Logins.isState(state) && head.method() == Method.GET;
         String ticket = possible ? Cookies.value(head, logins.cookie(state)) : null;
         if (ticket == null) {
             // Not an error if the user is already logged in, e.g. after navigating back or using another tab.
-            boolean in = wantsPage(head) && cookies.read(head, logins.sessions()) != null;
+            boolean in = isNavigation(head) && cookies.read(head, logins.sessions()) != null;
             return in ? redirect(exchange, 302, base(exchange) + "/") : fail(exchange, "/");
         }
         exchange.response().addHeader("Set-Cookie", logins.cookie(state) + "=" + attributes(exchange, loginPath(), 0));
@@ -208,12 +208,12 @@ final class LoginPages {
     }
 
     private Outcome fail(FilterContext exchange, String returnTo) {
-        if (wantsPage(exchange.head())) {
-            LoginNotice.of(
+        if (isNavigation(exchange.head())) {
+            LoginErrorPage.of(
                             "You could not be logged in",
                             "The login was cancelled, took too long, or was begun in another browser.")
-                    .link("Try again", again(returnTo))
-                    .answer(exchange, FAILED);
+                    .link("Try again", retryUrl(returnTo))
+                    .respond(exchange, FAILED);
         }
         return deny(exchange, FAILED);
     }
@@ -222,7 +222,7 @@ final class LoginPages {
      * The retry link. A login path next to the callback is almost certainly on the same route; otherwise the original
      * page starts the login.
      */
-    private String again(String returnTo) {
+    private String retryUrl(String returnTo) {
         return folder(policy.login()).equals(folder(policy.callback()))
                 ? policy.login() + "?to=" + URLEncoder.encode(returnTo, StandardCharsets.UTF_8)
                 : returnTo;
@@ -233,13 +233,13 @@ final class LoginPages {
     }
 
     /** Rejects a user who is valid at the issuer but not admitted here. Another login would not help. */
-    Outcome refuse(FilterContext exchange, Problem problem) {
-        if (wantsPage(exchange.head())) {
-            LoginNotice.of(
+    Outcome reject(FilterContext exchange, Problem problem) {
+        if (isNavigation(exchange.head())) {
+            LoginErrorPage.of(
                             "You may not use this service",
                             "You are logged in, but your account has no access here. Request access, or log in with another account.")
                     .link("Log out", policy.logout())
-                    .answer(exchange, problem);
+                    .respond(exchange, problem);
         }
         return deny(exchange, problem);
     }
@@ -274,7 +274,7 @@ final class LoginPages {
         return Outcome.ANSWERED;
     }
 
-    private Outcome leave(FilterContext exchange) {
+    private Outcome handleLogout(FilterContext exchange) {
         SessionToken session = cookies.read(exchange.head(), logins.sessions());
         if (session != null) {
             logins.end(session, "logout");
@@ -322,7 +322,7 @@ final class LoginPages {
      * @param action the link text; empty for no link
      * @param target a URL on this host
      */
-    private record LoginNotice(String title, String text, String action, String target) {
+    private record LoginErrorPage(String title, String text, String action, String target) {
         private static final String PAGE =
                 """
             <!DOCTYPE html>
@@ -338,16 +338,16 @@ final class LoginPages {
             </html>
             """;
 
-        static LoginNotice of(String title, String text) {
-            return new LoginNotice(title, text, "", "/");
+        static LoginErrorPage of(String title, String text) {
+            return new LoginErrorPage(title, text, "", "/");
         }
 
-        LoginNotice link(String newAction, String newTarget) {
-            return new LoginNotice(title, text, newAction, newTarget);
+        LoginErrorPage link(String newAction, String newTarget) {
+            return new LoginErrorPage(title, text, newAction, newTarget);
         }
 
         /** Sends the page with the problem's status. */
-        void answer(FilterContext exchange, Problem problem) {
+        void respond(FilterContext exchange, Problem problem) {
             exchange.response().addHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
             exchange.response().addHeader("X-Content-Type-Options", "nosniff");
             String page = PAGE.formatted(

@@ -1,8 +1,8 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Authenticator.Stripping;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.token.Logins;
 import io.weir.node.filter.auth.token.SessionToken;
 import io.weir.node.filter.auth.token.Sessions;
@@ -25,15 +25,15 @@ final class OidcAuthenticator implements Authenticator {
     private static final Object NOTHING = new Object();
 
     private final Credential.Oidc policy;
-    private final AuthenticatorParts parts;
+    private final AuthenticatorContext parts;
     private final Logins logins;
     private final LoginCookies cookies;
     private final LoginPages pages;
     private final TokenIdentities identities;
     private final Revocations revocations;
-    private final Stripping stripping;
+    private final CredentialStripper stripping;
 
-    OidcAuthenticator(Credential.Oidc policy, AuthenticatorParts parts) {
+    OidcAuthenticator(Credential.Oidc policy, AuthenticatorContext parts) {
         this.policy = policy;
         this.parts = parts;
         logins = parts.ports().providers().logins(policy);
@@ -57,7 +57,7 @@ final class OidcAuthenticator implements Authenticator {
 
     /** An expired session counts as absent, not invalid, because cookies outlive their sessions. */
     @Override
-    public Result examine(FilterContext exchange, Later later) {
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
         strip(exchange);
         SessionToken session = cookies.read(exchange.head(), logins.sessions());
         if (session == null) {
@@ -68,7 +68,7 @@ final class OidcAuthenticator implements Authenticator {
                     session,
                     parts.ports().replays(),
                     exchange.loop(),
-                    value -> later.examined(refreshed(exchange, session, value)));
+                    value -> later.onResult(refreshed(exchange, session, value)));
             return Result.PENDING;
         }
         return known(exchange, session);
@@ -89,7 +89,8 @@ final class OidcAuthenticator implements Authenticator {
 
     private Result known(FilterContext exchange, SessionToken session) {
         Result result = concluded(session);
-        String renewed = result instanceof Result.Known ? logins.sessions().renewed(session) : null;
+        String renewed =
+                result instanceof Result.ValidCredential ? logins.sessions().renewed(session) : null;
         if (renewed != null) {
             setSession(exchange, renewed);
         }
@@ -121,7 +122,7 @@ final class OidcAuthenticator implements Authenticator {
         Identity identity = identities.of(session.claims());
         return identity == null
                 ? Result.STRANGER
-                : new Result.Known(identity.during(new Tenure() {
+                : new Result.ValidCredential(identity.during(new Tenure() {
                     @Override
                     public long endMillis() {
                         return session.endMillis();

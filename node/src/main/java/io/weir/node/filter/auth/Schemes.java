@@ -33,7 +33,7 @@ final class Schemes {
     }
 
     /** Whether there is another header that CGI treats as {@code name}. */
-    static boolean hasTwin(RequestHead head, FieldName name, FieldName spellings) {
+    static boolean hasCgiAlias(RequestHead head, FieldName name, FieldName spellings) {
         for (int field = head.indexOf(spellings, 0); field >= 0; field = head.indexOf(spellings, field + 1)) {
             if (head.indexOf(name, field) != field) {
                 return true;

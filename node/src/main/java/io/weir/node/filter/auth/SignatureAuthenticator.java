@@ -7,8 +7,8 @@ import io.weir.node.decide.signature.SignatureInput;
 import io.weir.node.decide.signature.SignatureInput.SignatureBase;
 import io.weir.node.decide.signature.SignatureInput.SignatureTerms;
 import io.weir.node.decide.signature.SignedRequest;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Guesses.Guess;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Guesses.FailedLogin;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
@@ -31,10 +31,10 @@ final class SignatureAuthenticator implements Authenticator {
     private final Credential.Signature policy;
     private final SignatureTerms terms;
     private final SignatureKeys keys;
-    private final AuthenticatorParts parts;
-    private final String wanted;
+    private final AuthenticatorContext parts;
+    private final String acceptSignature;
 
-    SignatureAuthenticator(Credential.Signature policy, AuthenticatorParts parts) {
+    SignatureAuthenticator(Credential.Signature policy, AuthenticatorContext parts) {
         this.policy = policy;
         this.parts = parts;
         terms = new SignatureTerms(
@@ -43,11 +43,11 @@ final class SignatureAuthenticator implements Authenticator {
                 policy.leeway().toSeconds(),
                 policy.needsNonce());
         keys = new SignatureKeys(parts, EnumSet.copyOf(policy.algorithms()), "signature");
-        wanted = wanted(policy);
+        acceptSignature = acceptSignature(policy);
     }
 
     /** RFC 9421 §5.1. */
-    private static String wanted(Credential.Signature policy) {
+    private static String acceptSignature(Credential.Signature policy) {
         String components = policy.components().stream()
                 .map(component -> '"' + component + '"')
                 .collect(Collectors.joining(" ", "=(", ")"));
@@ -59,7 +59,7 @@ final class SignatureAuthenticator implements Authenticator {
     }
 
     @Override
-    public Result examine(FilterContext exchange, Later later) {
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
         if (!take(exchange)) {
             return Result.ABSENT;
         }
@@ -74,17 +74,18 @@ final class SignatureAuthenticator implements Authenticator {
         if (!(reading instanceof SignatureInput.Reading.Some some)) {
             return reading instanceof SignatureInput.Reading.None ? Result.ABSENT : Result.WRONG;
         }
-        return examine(exchange, later, request, choose(some.found()));
+        return authenticate(exchange, later, request, choose(some.found()));
     }
 
-    private Result examine(FilterContext exchange, Later later, SignedRequest request, SignatureInput input) {
+    private Result authenticate(
+            FilterContext exchange, AuthCallback later, SignedRequest request, SignatureInput input) {
         byte[] base = terms.accept(input, request, System.currentTimeMillis() / 1000)
                 ? SignatureBase.of(input, request)
                 : null;
         if (base == null) {
             return Result.WRONG;
         }
-        if (parts.guesses().isRefused(exchange, "")) {
+        if (parts.guesses().rejectIfBlocked(exchange, "")) {
             return Result.ANSWERED;
         }
         return new SignedExamination(exchange, later, parts, claim(exchange.head(), input, base, request)).begin();
@@ -93,7 +94,7 @@ final class SignatureAuthenticator implements Authenticator {
     /** The first signature with a known key; others may be meant for other recipients. */
     private SignatureInput choose(List<SignatureInput> found) {
         for (SignatureInput one : found) {
-            if (keys.knows(one.keyId())) {
+            if (keys.contains(one.keyId())) {
                 return one;
             }
         }
@@ -111,7 +112,7 @@ final class SignatureAuthenticator implements Authenticator {
                 body,
                 policy.mostBodyBytes(),
                 mark(input, base),
-                new Guess("", head.valueStart(field), head.valueEnd(field)));
+                new FailedLogin("", head.valueStart(field), head.valueEnd(field)));
     }
 
     /** Uses the key's nonce, or else the signature base, because some signatures are malleable. */
@@ -141,7 +142,7 @@ final class SignatureAuthenticator implements Authenticator {
         SignatureInput.Reading reading = SignatureInput.read(
                 String.valueOf(request.field("signature-input")), String.valueOf(request.field("signature")), "", "");
         if (reading instanceof SignatureInput.Reading.Some some
-                && some.found().stream().anyMatch(one -> keys.knows(one.keyId()))) {
+                && some.found().stream().anyMatch(one -> keys.contains(one.keyId()))) {
             take(exchange);
         }
     }
@@ -151,8 +152,8 @@ final class SignatureAuthenticator implements Authenticator {
         boolean there =
                 exchange.head().indexOf(INPUT, 0) >= 0 || exchange.head().indexOf(SIGNATURE, 0) >= 0;
         if (there) {
-            parts.stripping().field(exchange, INPUT);
-            parts.stripping().field(exchange, SIGNATURE);
+            parts.stripping().header(exchange, INPUT);
+            parts.stripping().header(exchange, SIGNATURE);
         }
         return there;
     }
@@ -160,7 +161,7 @@ final class SignatureAuthenticator implements Authenticator {
     /** Signature headers may repeat, but not in spellings that only CGI treats as equal. */
     @Override
     public boolean isRepeated(RequestHead head) {
-        return Schemes.hasTwin(head, INPUT, INPUT_SPELLINGS);
+        return Schemes.hasCgiAlias(head, INPUT, INPUT_SPELLINGS);
     }
 
     @Override
@@ -169,7 +170,7 @@ final class SignatureAuthenticator implements Authenticator {
     }
 
     @Override
-    public String wanted() {
-        return wanted;
+    public String acceptSignature() {
+        return acceptSignature;
     }
 }

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Consumer.SignatureKey;
 import io.weir.config.model.SignatureAlgorithm;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.signature.VerificationKey;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
@@ -43,7 +43,7 @@ final class SignatureKeys {
      * @param method the authentication method recorded in identities
      * @throws StagingException if a key is unusable
      */
-    SignatureKeys(AuthenticatorParts parts, Set<SignatureAlgorithm> accepted, String method) {
+    SignatureKeys(AuthenticatorContext parts, Set<SignatureAlgorithm> accepted, String method) {
         Consumers consumers = parts.consumers();
         revocations = parts.ports().revocations();
         for (Consumer consumer : consumers.all()) {
@@ -53,7 +53,7 @@ final class SignatureKeys {
                     add(
                             key,
                             read(consumer, key, parts.ports().secrets()),
-                            new Authenticator.Result.Known(
+                            new Authenticator.Result.ValidCredential(
                                     owner.allowing(key.scopes()).during(tenure(key))));
                 }
             }
@@ -91,7 +91,7 @@ final class SignatureKeys {
     }
 
     /** Whether there is a key of that id. */
-    boolean knows(String id) {
+    boolean contains(String id) {
         return byId.containsKey(id);
     }
 

@@ -1,9 +1,9 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Authenticator.Later;
+import io.weir.node.filter.auth.Authenticator.AuthCallback;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.filter.auth.Guesses.Guess;
+import io.weir.node.filter.auth.Guesses.FailedLogin;
 import io.weir.node.filter.auth.SignatureKeys.Candidates;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.BoundedWork;
@@ -35,15 +35,15 @@ final class SignedExamination {
             @Nullable Predicate<byte[]> body,
             int mostBodyBytes,
             Replays.@Nullable Mark mark,
-            Guess guess) {}
+            FailedLogin guess) {}
 
     private final FilterContext exchange;
-    private final Later later;
+    private final AuthCallback later;
     private final BoundedWork work;
     private final Replays replays;
     private final Claim claim;
 
-    SignedExamination(FilterContext exchange, Later later, AuthenticatorParts parts, Claim claim) {
+    SignedExamination(FilterContext exchange, AuthCallback later, AuthenticatorContext parts, Claim claim) {
         this.exchange = exchange;
         this.later = later;
         this.work = parts.state().signatures();
@@ -52,34 +52,34 @@ final class SignedExamination {
     }
 
     Result begin() {
-        return claim.candidates().isQuick() ? afterSignature(verify()) : aside(this::verify, this::afterSignature);
+        return claim.candidates().isQuick() ? afterSignature(verify()) : offload(this::verify, this::afterSignature);
     }
 
     private Result verify() {
         Result known = claim.candidates().verify(claim.base(), claim.signature(), System.currentTimeMillis());
-        return known == null ? new Result.Wrong(claim.guess()) : known;
+        return known == null ? new Result.InvalidCredential(claim.guess()) : known;
     }
 
     /** Runs on a worker and continues on the loop. */
-    private Result aside(Supplier<Result> what, UnaryOperator<Result> then) {
+    private Result offload(Supplier<Result> what, UnaryOperator<Result> then) {
         boolean taken = work.take(() -> {
             Result found = what.get();
-            exchange.loop().execute(() -> goOn(then.apply(found)));
+            exchange.loop().execute(() -> resume(then.apply(found)));
         });
         return taken ? Result.PENDING : Result.UNAVAILABLE;
     }
 
-    private void goOn(Result result) {
+    private void resume(Result result) {
         if (!(result instanceof Result.Pending)) {
-            later.examined(result);
+            later.onResult(result);
         }
     }
 
     private Result afterSignature(Result signer) {
-        if (!(signer instanceof Result.Known) || claim.body() == null) {
+        if (!(signer instanceof Result.ValidCredential) || claim.body() == null) {
             return afterBody(signer);
         }
-        return switch (exchange.body().collect(claim.mostBodyBytes(), () -> goOn(withBody(signer)))) {
+        return switch (exchange.body().collect(claim.mostBodyBytes(), () -> resume(withBody(signer)))) {
             case CONTINUE -> withBody(signer);
             case ANSWERED -> Result.ANSWERED;
             case WAIT -> Result.PENDING;
@@ -93,18 +93,18 @@ final class SignedExamination {
             throw new IllegalStateException("the body was collected");
         }
         Supplier<Result> compare = () -> expected.test(body) ? signer : Result.WRONG;
-        return body.length <= QUICK_BODY_BYTES ? afterBody(compare.get()) : aside(compare, this::afterBody);
+        return body.length <= QUICK_BODY_BYTES ? afterBody(compare.get()) : offload(compare, this::afterBody);
     }
 
     private Result afterBody(Result signer) {
         Replays.Mark mark = claim.mark();
-        if (!(signer instanceof Result.Known) || mark == null) {
+        if (!(signer instanceof Result.ValidCredential) || mark == null) {
             return signer;
         }
         replays.show(
                 mark,
                 exchange.loop(),
-                seen -> later.examined(
+                seen -> later.onResult(
                         switch (seen) {
                             case FIRST -> signer;
                             case AGAIN -> Result.WRONG;

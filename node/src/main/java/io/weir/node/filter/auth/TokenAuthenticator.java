@@ -3,8 +3,8 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.Place;
 import io.weir.config.model.Credential.TokenPlace;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
-import io.weir.node.filter.auth.Authenticator.Stripping;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.token.TokenJudge;
 import io.weir.node.filter.auth.token.VerifiedToken;
 import io.weir.node.state.Revocations;
@@ -45,7 +45,7 @@ final class TokenAuthenticator implements Authenticator {
     }
 
     /** For signed tokens (RFC 7519): a new one is verified on a worker. */
-    static TokenAuthenticator of(Credential.Jwt jwt, AuthenticatorParts parts) {
+    static TokenAuthenticator of(Credential.Jwt jwt, AuthenticatorContext parts) {
         Revocations revocations = parts.ports().revocations();
         return new TokenAuthenticator(
                 new TokenLocation(jwt.from(), parts.stripping()),
@@ -55,7 +55,7 @@ final class TokenAuthenticator implements Authenticator {
     }
 
     /** For tokens validated by introspection (RFC 7662). */
-    static TokenAuthenticator of(Credential.Introspection policy, AuthenticatorParts parts) {
+    static TokenAuthenticator of(Credential.Introspection policy, AuthenticatorContext parts) {
         Revocations revocations = parts.ports().revocations();
         String issuer = policy.issuer().orElse("");
         return new TokenAuthenticator(
@@ -66,7 +66,7 @@ final class TokenAuthenticator implements Authenticator {
     }
 
     @Override
-    public Result examine(FilterContext exchange, Later later) {
+    public Result authenticate(FilterContext exchange, AuthCallback later) {
         long range = location.take(exchange);
         if (range == TokenLocation.NONE) {
             return Result.ABSENT;
@@ -74,7 +74,7 @@ final class TokenAuthenticator implements Authenticator {
         int start = (int) (range >>> 32);
         int end = (int) range;
         if (end - start > TokenJudge.MAX_LENGTH) {
-            return Result.Wrong.because(DenialReason.TOKEN_MALFORMED);
+            return Result.InvalidCredential.because(DenialReason.TOKEN_MALFORMED);
         }
         byte[] buffer = exchange.head().buffer();
         byte[] hash = Sha256.scratch(buffer, start, end);
@@ -86,7 +86,7 @@ final class TokenAuthenticator implements Authenticator {
                 hash.clone(),
                 Arrays.copyOfRange(buffer, start, end),
                 exchange.loop(),
-                decided -> later.examined(result(decided)));
+                decided -> later.onResult(result(decided)));
         return outcome == null ? Result.PENDING : result(outcome);
     }
 
@@ -112,7 +112,7 @@ final class TokenAuthenticator implements Authenticator {
     }
 
     /** Whether the identity comes from a bearer token. */
-    static boolean hasShown(Identity identity) {
+    static boolean isTokenIdentity(Identity identity) {
         return identity.method().equals(JWT) || identity.method().equals(INTROSPECTION);
     }
 
@@ -126,7 +126,9 @@ final class TokenAuthenticator implements Authenticator {
         if (outcome instanceof TokenJudge.Outcome.Good good) {
             return result(good.token());
         }
-        return outcome instanceof TokenJudge.Outcome.Bad bad ? Result.Wrong.because(bad.reason()) : Result.UNAVAILABLE;
+        return outcome instanceof TokenJudge.Outcome.Bad bad
+                ? Result.InvalidCredential.because(bad.reason())
+                : Result.UNAVAILABLE;
     }
 
     /** Cached until the configuration or the revocation list changes. */
@@ -138,8 +140,8 @@ final class TokenAuthenticator implements Authenticator {
         }
         Identity identity = identities.of(token.claims());
         Result result = identity == null
-                ? Result.Wrong.because(identities.denial(token.claims()))
-                : new Result.Known(identity.during(Tenure.ENDLESS.until(token.endMillis())));
+                ? Result.InvalidCredential.because(identities.denial(token.claims()))
+                : new Result.ValidCredential(identity.during(Tenure.ENDLESS.until(token.endMillis())));
         token.conclude(this, version, result);
         return result;
     }
@@ -160,9 +162,9 @@ final class TokenAuthenticator implements Authenticator {
 
         private final byte[] parameter;
         private final byte[] scheme;
-        private final Stripping stripping;
+        private final CredentialStripper stripping;
 
-        TokenLocation(Optional<TokenPlace> from, Stripping stripping) {
+        TokenLocation(Optional<TokenPlace> from, CredentialStripper stripping) {
             place = from.map(TokenPlace::place).orElse(Place.HEADER);
             name = from.map(TokenPlace::name).orElse("");
             field = from.isEmpty() ? AUTHORIZATION : FieldName.of(name);
@@ -177,12 +179,12 @@ final class TokenAuthenticator implements Authenticator {
             long range = find(exchange.head());
             if (range != NONE) {
                 switch (place) {
-                    case HEADER -> stripping.field(exchange, field);
+                    case HEADER -> stripping.header(exchange, field);
                     case QUERY -> stripping.parameter(exchange, name);
                     case COOKIE -> stripping.cookie(exchange, name);
                 }
             }
-            if (place == Place.HEADER && scheme.length == 0 && Schemes.hasTwin(exchange.head(), field, spellings)) {
+            if (place == Place.HEADER && scheme.length == 0 && Schemes.hasCgiAlias(exchange.head(), field, spellings)) {
                 // Never verified, so dropped even if the policy forwards credentials.
                 exchange.request().removeClientHeader(spellings);
             }
@@ -191,7 +193,7 @@ final class TokenAuthenticator implements Authenticator {
 
         boolean isRepeated(RequestHead head) {
             return switch (place) {
-                case HEADER -> Schemes.isRepeated(head, field) || Schemes.hasTwin(head, field, spellings);
+                case HEADER -> Schemes.isRepeated(head, field) || Schemes.hasCgiAlias(head, field, spellings);
                 case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
                 case COOKIE -> Cookies.isRepeated(head, name);
             };

@@ -24,9 +24,9 @@ final class KeyIndexTest {
                 assertThat(index.find(hashes.get(i))).as("seed %s", seed).isEqualTo(i);
                 byte[] almost = hashes.get(i).clone();
                 almost[31] ^= 1;
-                assertThat(index.find(almost)).as("seed %s, one bit off", seed).isEqualTo(KeyIndex.NOBODY);
+                assertThat(index.find(almost)).as("seed %s, one bit off", seed).isEqualTo(KeyIndex.NOT_FOUND);
             }
-            assertThat(index.find(hash(random))).as("seed %s", seed).isEqualTo(KeyIndex.NOBODY);
+            assertThat(index.find(hash(random))).as("seed %s", seed).isEqualTo(KeyIndex.NOT_FOUND);
         }
     }
 
@@ -44,7 +44,7 @@ final class KeyIndexTest {
 
     @Test
     void withoutConsumersNobodyIsFound() {
-        assertThat(new KeyIndex(List.of()).find(new byte[32])).isEqualTo(KeyIndex.NOBODY);
+        assertThat(new KeyIndex(List.of()).find(new byte[32])).isEqualTo(KeyIndex.NOT_FOUND);
     }
 
     private static byte[] hash(Random random) {

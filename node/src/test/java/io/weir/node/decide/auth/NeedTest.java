@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.decide.auth.Need.AllOf;
 import io.weir.node.decide.auth.Need.AnyOf;
 import io.weir.node.decide.auth.Need.One;
-import io.weir.node.decide.auth.Need.Standing;
+import io.weir.node.decide.auth.Need.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +43,11 @@ final class NeedTest {
         "0&(1|2), +-+, MET,   0 2, one of each",
         "0&(1|2), +--, UNMET, '',  none of the second",
     })
-    void whatIsNeeded(String need, String standings, Standing expected, String identities, String reason) {
-        Standing[] known = standings.chars().mapToObj(NeedTest::standing).toArray(Standing[]::new);
+    void whatIsNeeded(String need, String standings, State expected, String identities, String reason) {
+        State[] known = standings.chars().mapToObj(NeedTest::standing).toArray(State[]::new);
         Need tree = Objects.requireNonNull(NEEDS.get(need));
-        assertThat(tree.standing(known)).as(reason).isEqualTo(expected);
-        if (expected == Standing.MET) {
+        assertThat(tree.state(known)).as(reason).isEqualTo(expected);
+        if (expected == State.MET) {
             List<String> taken = new ArrayList<>();
             tree.identities(known, credential -> taken.add(String.valueOf(credential)));
             assertThat(String.join(" ", taken)).isEqualTo(identities);
@@ -60,19 +60,19 @@ final class NeedTest {
             Random random = new Random(seed);
             int[] count = {0};
             Need need = random(random, count, 3);
-            Standing[] truth = new Standing[count[0]];
-            Standing[] seen = new Standing[count[0]];
+            State[] truth = new State[count[0]];
+            State[] seen = new State[count[0]];
             for (int i = 0; i < truth.length; i++) {
-                truth[i] = random.nextBoolean() ? Standing.MET : Standing.UNMET;
-                seen[i] = Standing.OPEN;
+                truth[i] = random.nextBoolean() ? State.MET : State.UNMET;
+                seen[i] = State.OPEN;
             }
             for (int i = 0; i < truth.length; i++) {
-                boolean decided = need.standing(seen) != Standing.OPEN;
+                boolean decided = need.state(seen) != State.OPEN;
                 boolean needed = need.needs(i, seen);
                 assertThat(decided && needed).as("seed " + seed).isFalse();
                 seen[i] = needed ? truth[i] : seen[i];
             }
-            assertThat(need.standing(seen)).as("seed " + seed).isEqualTo(need.standing(truth));
+            assertThat(need.state(seen)).as("seed " + seed).isEqualTo(need.state(truth));
         }
     }
 
@@ -87,7 +87,7 @@ final class NeedTest {
         return random.nextBoolean() ? new AnyOf(parts) : new AllOf(parts);
     }
 
-    private static Standing standing(int sign) {
-        return sign == '+' ? Standing.MET : sign == '-' ? Standing.UNMET : Standing.OPEN;
+    private static State standing(int sign) {
+        return sign == '+' ? State.MET : sign == '-' ? State.UNMET : State.OPEN;
     }
 }

@@ -3,8 +3,8 @@ package io.weir.node.decide.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.auth.TokenRules.TokenVerdict;
-import io.weir.node.decide.auth.TokenRules.TokenVerdict.Bad;
-import io.weir.node.decide.auth.TokenRules.TokenVerdict.Good;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict.Invalid;
+import io.weir.node.decide.auth.TokenRules.TokenVerdict.Valid;
 import io.weir.policy.api.support.Claims;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ class TokenRulesTest {
                 "iat    | now                | TIME     | no number",
             })
     void aTokenThatIsNotForUsIsBad(String claim, String value, TokenVerdict.Flaw flaw, String reason) {
-        assertThat(RULES.judge("at+jwt", with(claim, value))).as(reason).isEqualTo(new Bad(flaw));
+        assertThat(RULES.validate("at+jwt", with(claim, value))).as(reason).isEqualTo(new Invalid(flaw));
     }
 
     @Test
@@ -50,27 +50,27 @@ class TokenRulesTest {
         for (String name : List.of("iss", "aud", "tenant")) {
             Map<String, Object> claims = claims();
             claims.remove(name);
-            assertThat(RULES.judge("at+jwt", claims)).as("no " + name).isInstanceOf(Bad.class);
+            assertThat(RULES.validate("at+jwt", claims)).as("no " + name).isInstanceOf(Invalid.class);
             for (Object odd :
                     List.of(7, true, List.of(), List.of(7), Map.of("orders", 1), List.of(List.of("orders")))) {
-                assertThat(RULES.judge("at+jwt", with(name, odd)))
+                assertThat(RULES.validate("at+jwt", with(name, odd)))
                         .as(name + " " + odd)
-                        .isInstanceOf(Bad.class);
+                        .isInstanceOf(Invalid.class);
             }
         }
-        assertThat(RULES.judge("JWT", claims())).isEqualTo(new Bad(TokenVerdict.Flaw.TYPE));
-        assertThat(RULES.judge("", claims())).isEqualTo(new Bad(TokenVerdict.Flaw.TYPE));
+        assertThat(RULES.validate("JWT", claims())).isEqualTo(new Invalid(TokenVerdict.Flaw.TYPE));
+        assertThat(RULES.validate("", claims())).isEqualTo(new Invalid(TokenVerdict.Flaw.TYPE));
         Map<String, Object> endless = claims();
         endless.remove("exp");
-        assertThat(RULES.judge("at+jwt", endless)).isEqualTo(new Bad(TokenVerdict.Flaw.ENDLESS));
+        assertThat(RULES.validate("at+jwt", endless)).isEqualTo(new Invalid(TokenVerdict.Flaw.ENDLESS));
     }
 
     @Test
     void oneOfSeveralAudiencesAndValuesIsEnoughAndTypesHaveALongForm() {
-        assertThat(RULES.judge("at+jwt", with("aud", List.of("others", "stock"))))
-                .isInstanceOf(Good.class);
-        assertThat(RULES.judge("at+jwt", with("tenant", List.of("b", "a")))).isInstanceOf(Good.class);
-        assertThat(RULES.judge("application/AT+JWT", claims())).isInstanceOf(Good.class);
+        assertThat(RULES.validate("at+jwt", with("aud", List.of("others", "stock"))))
+                .isInstanceOf(Valid.class);
+        assertThat(RULES.validate("at+jwt", with("tenant", List.of("b", "a")))).isInstanceOf(Valid.class);
+        assertThat(RULES.validate("application/AT+JWT", claims())).isInstanceOf(Valid.class);
     }
 
     @ParameterizedTest(name = "nbf {0} iat {1} exp {2} at {3}: {4}, {5}")
@@ -96,19 +96,19 @@ class TokenRulesTest {
         if (iat != null) {
             claims.put("iat", iat);
         }
-        assertThat(RULES.judge("at+jwt", claims))
+        assertThat(RULES.validate("at+jwt", claims))
                 .isInstanceOfSatisfying(
-                        Good.class,
+                        Valid.class,
                         good -> assertThat(good.holdsAt(now)).as(reason).isEqualTo(holds));
     }
 
     @Test
     void anAgeEndsATokenEarlierAndNeedsToBeKnown() {
         TokenRules aged = new TokenRules("", Set.of(), Map.of(), 10, 100, "");
-        assertThat(aged.judge("", Map.of("iat", 500, "exp", 9000))).isEqualTo(new Good(490, 610));
-        assertThat(aged.judge("", Map.of("iat", 500, "exp", 550))).isEqualTo(new Good(490, 560));
-        assertThat(aged.judge("", Map.of("iat", 500))).isEqualTo(new Good(490, 610));
-        assertThat(aged.judge("", Map.of("exp", 550))).isEqualTo(new Bad(TokenVerdict.Flaw.ENDLESS));
+        assertThat(aged.validate("", Map.of("iat", 500, "exp", 9000))).isEqualTo(new Valid(490, 610));
+        assertThat(aged.validate("", Map.of("iat", 500, "exp", 550))).isEqualTo(new Valid(490, 560));
+        assertThat(aged.validate("", Map.of("iat", 500))).isEqualTo(new Valid(490, 610));
+        assertThat(aged.validate("", Map.of("exp", 550))).isEqualTo(new Invalid(TokenVerdict.Flaw.ENDLESS));
     }
 
     @Test

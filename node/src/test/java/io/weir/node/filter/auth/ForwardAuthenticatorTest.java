@@ -6,9 +6,9 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.SecretRef;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.filter.auth.Authenticator.Stripping;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
@@ -54,11 +54,11 @@ final class ForwardAuthenticatorTest {
                 Duration.ofSeconds(1),
                 false,
                 Optional.of(new SecretRef(SecretRef.Kind.FILE, "trust.pem")));
-        AuthenticatorParts parts = new AuthenticatorParts(
+        AuthenticatorContext parts = new AuthenticatorContext(
                 new Consumers(List.of(), Revocations.NONE),
                 ports,
                 new AuthenticationState(ports),
-                new Stripping(false),
+                new CredentialStripper(false),
                 Guesses.NOT_COUNTED);
         return new ForwardAuthenticator(policy, parts);
     }
@@ -68,12 +68,12 @@ final class ForwardAuthenticatorTest {
         ForwardAuthenticator authenticator = authenticator();
         full.set(true);
         for (int i = 0; i < 6_000; i++) {
-            authenticator.examine(TestExchange.of("GET /a HTTP/1.1"), results::add);
+            authenticator.authenticate(TestExchange.of("GET /a HTTP/1.1"), results::add);
         }
         assertThat(results).hasSize(6_000).containsOnly(Result.UNAVAILABLE);
         full.set(false);
         results.clear();
-        authenticator.examine(TestExchange.of("GET /a HTTP/1.1"), results::add);
+        authenticator.authenticate(TestExchange.of("GET /a HTTP/1.1"), results::add);
         assertThat(results).containsExactly(Result.NOBODY);
     }
 }

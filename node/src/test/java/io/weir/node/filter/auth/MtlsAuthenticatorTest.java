@@ -48,8 +48,8 @@ final class MtlsAuthenticatorTest {
     void aConsumerIsKnownByItsCertificate(String by, String declared, String expected, String reason) {
         String name = declared.equals("FINGERPRINT") ? fingerprint() : declared;
         Result result = authenticator(by, consumer("acme", name))
-                .examine(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
-        String found = result instanceof Result.Known known
+                .authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
+        String found = result instanceof Result.ValidCredential known
                 ? known.identity().consumer().name()
                 : "nobody";
         assertThat(found).as(reason).isEqualTo(expected);
@@ -59,22 +59,23 @@ final class MtlsAuthenticatorTest {
     void aCertificateThatIsSeveralConsumersIsNobodys() {
         Authenticator authenticator =
                 authenticator("san-dns", consumer("a", "billing.example.com"), consumer("b", "shared.example.com"));
-        assertThat(authenticator.examine(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {}))
+        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {}))
                 .isEqualTo(Result.WRONG);
     }
 
     @Test
     void aConsumersOwnNameIsACommonNameWhereThatIsAskedFor() {
         Result result = authenticator("subject-cn", consumer("billing", "other"))
-                .examine(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
-        assertThat(result).isInstanceOf(Result.Known.class);
+                .authenticate(TestExchange.of("GET /").showing(CERTIFICATE.leaf()), later -> {});
+        assertThat(result).isInstanceOf(Result.ValidCredential.class);
     }
 
     @Test
     void whoShowsNoCertificateHasNoCredential() {
         Authenticator authenticator = authenticator("san-dns", consumer("a", "billing.example.com"));
-        assertThat(authenticator.examine(TestExchange.of("GET /"), later -> {})).isEqualTo(Result.ABSENT);
-        assertThat(authenticator.examine(TestExchange.of("GET /").showing(), later -> {}))
+        assertThat(authenticator.authenticate(TestExchange.of("GET /"), later -> {}))
+                .isEqualTo(Result.ABSENT);
+        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(), later -> {}))
                 .isEqualTo(Result.ABSENT);
     }
 
@@ -83,7 +84,7 @@ final class MtlsAuthenticatorTest {
         TestCertificate ended =
                 TestCa.root("clients").leaf("billing").expired().client().issue();
         Authenticator authenticator = authenticator("subject-cn", consumer("billing", "other"));
-        assertThat(authenticator.examine(TestExchange.of("GET /").showing(ended.leaf()), later -> {}))
+        assertThat(authenticator.authenticate(TestExchange.of("GET /").showing(ended.leaf()), later -> {}))
                 .isEqualTo(Result.WRONG);
     }
 

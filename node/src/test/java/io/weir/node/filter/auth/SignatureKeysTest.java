@@ -9,9 +9,9 @@ import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.filter.auth.Authenticator.Stripping;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
@@ -50,11 +50,11 @@ final class SignatureKeysTest {
                         revocations,
                         Runnable::run)
                 .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM));
-        AuthenticatorParts parts = new AuthenticatorParts(
+        AuthenticatorContext parts = new AuthenticatorContext(
                 new Consumers(List.of(consumers), revocations),
                 ports,
                 new AuthenticationState(ports),
-                new Stripping(false),
+                new CredentialStripper(false),
                 Guesses.NOT_COUNTED);
         return new SignatureKeys(parts, EnumSet.allOf(SignatureAlgorithm.class), "signature");
     }
@@ -83,7 +83,7 @@ final class SignatureKeysTest {
         byte[] base = BASE.getBytes(StandardCharsets.US_ASCII);
         byte[] signature = Base64.getDecoder().decode(signer.sign(BASE));
         Result result = keys.candidates(id, "").verify(base, signature, at.toEpochMilli());
-        return result instanceof Result.Known known
+        return result instanceof Result.ValidCredential known
                 ? known.identity().consumer().name()
                 : result == null ? null : "wrong";
     }
@@ -103,7 +103,7 @@ final class SignatureKeysTest {
         Result result = keys(consumer("acme", key("a", "ONE"), key("b", "TWO")))
                 .candidates("a", "")
                 .verify(BASE.getBytes(StandardCharsets.US_ASCII), signature, 0);
-        assertThat(result).isInstanceOfSatisfying(Result.Known.class, known -> {
+        assertThat(result).isInstanceOfSatisfying(Result.ValidCredential.class, known -> {
             assertThat(known.identity().scopes()).containsExactly("of:ONE");
             assertThat(known.identity().method()).isEqualTo("signature");
         });
@@ -150,7 +150,7 @@ final class SignatureKeysTest {
         byte[] base = BASE.getBytes(StandardCharsets.US_ASCII);
         byte[] signature = Base64.getDecoder().decode(ONE.sign(BASE));
         assertThat(keys.candidates("a", "hmac-sha256").verify(base, signature, 0))
-                .isInstanceOf(Result.Known.class);
+                .isInstanceOf(Result.ValidCredential.class);
         assertThat(keys.candidates("a", "ed25519").verify(base, signature, 0)).isNull();
         assertThat(keys.candidates("a", "hmac-sha512").verify(base, signature, 0))
                 .isNull();

@@ -10,9 +10,9 @@ import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
-import io.weir.node.filter.auth.Authenticator.AuthenticatorParts;
+import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
+import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.filter.auth.Authenticator.Stripping;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
@@ -71,11 +71,11 @@ class TokenAuthenticatorTest {
                 mapping);
         return TokenAuthenticator.of(
                 jwt,
-                new AuthenticatorParts(
+                new AuthenticatorContext(
                         new Consumers(CONSUMERS, Revocations.NONE),
                         ports,
                         new AuthenticationState(ports),
-                        new Stripping(false),
+                        new CredentialStripper(false),
                         Guesses.NOT_COUNTED));
     }
 
@@ -89,7 +89,7 @@ class TokenAuthenticatorTest {
 
     private static Result examine(TokenAuthenticator authenticator, TestExchange exchange) {
         CompletableFuture<Result> later = new CompletableFuture<>();
-        Result now = authenticator.examine(exchange, later::complete);
+        Result now = authenticator.authenticate(exchange, later::complete);
         return now instanceof Result.Pending ? later.join() : now;
     }
 
@@ -112,10 +112,10 @@ class TokenAuthenticatorTest {
         claims.put("scp", "read write");
         Result result = examine(authenticator, bearing(KEY.sign(claims)));
         if (name.equals("nobody")) {
-            assertThat(result).as(reason).isInstanceOf(Result.Wrong.class);
+            assertThat(result).as(reason).isInstanceOf(Result.InvalidCredential.class);
             return;
         }
-        assertThat(result).as(reason).isInstanceOfSatisfying(Result.Known.class, known -> {
+        assertThat(result).as(reason).isInstanceOfSatisfying(Result.ValidCredential.class, known -> {
             assertThat(known.identity().consumer().name()).isEqualTo(name);
             assertThat(known.identity().consumer().groups()).containsExactlyInAnyOrder(groups.split(","));
             assertThat(known.identity().consumer().declared()).isEqualTo(!name.equals("stranger"));
@@ -130,9 +130,9 @@ class TokenAuthenticatorTest {
                 authenticator(new ClaimMapping("sub", true, true, "scope", Optional.empty()));
         Map<String, Object> claims = claims();
         claims.put("sub", "stranger");
-        assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.Wrong.class);
+        assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.InvalidCredential.class);
         claims.put("sub", "acme");
-        assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.Known.class);
+        assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.ValidCredential.class);
     }
 
     @Test
@@ -142,9 +142,9 @@ class TokenAuthenticatorTest {
         Map<String, Object> claims = claims();
         claims.put("sub", "acme");
         assertThat(examine(authenticator, bearing(KEY.sign(claims))))
-                .isEqualTo(Result.Wrong.because(DenialReason.NAME_OF_A_CONSUMER));
+                .isEqualTo(Result.InvalidCredential.because(DenialReason.NAME_OF_A_CONSUMER));
         claims.put("sub", "stranger");
-        assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.Known.class);
+        assertThat(examine(authenticator, bearing(KEY.sign(claims)))).isInstanceOf(Result.ValidCredential.class);
     }
 
     @Test
@@ -153,7 +153,7 @@ class TokenAuthenticatorTest {
         assertThat(examine(authenticator(ClaimMapping.DEFAULT), exchange)).isEqualTo(Result.ABSENT);
         assertThat(exchange.droppedFields).isEmpty();
         TestExchange bad = bearing("x");
-        assertThat(examine(authenticator(ClaimMapping.DEFAULT), bad)).isInstanceOf(Result.Wrong.class);
+        assertThat(examine(authenticator(ClaimMapping.DEFAULT), bad)).isInstanceOf(Result.InvalidCredential.class);
         assertThat(bad.droppedFields).containsExactly("authorization");
     }
 
@@ -165,13 +165,13 @@ class TokenAuthenticatorTest {
         claims.put("padding", "x".repeat(500));
         TestExchange exchange = bearing(KEY.sign(claims));
         Result first = examine(authenticator, exchange);
-        assertThat(first).isInstanceOf(Result.Known.class);
-        assertThat(authenticator.examine(exchange, later -> {})).isSameAs(first);
-        Authenticator.Later nobody = later -> {};
+        assertThat(first).isInstanceOf(Result.ValidCredential.class);
+        assertThat(authenticator.authenticate(exchange, later -> {})).isSameAs(first);
+        Authenticator.AuthCallback nobody = later -> {};
         long bytes = Allocations.leastOf(() -> {
             for (int i = 0; i < 100; i++) {
                 exchange.droppedFields.clear();
-                authenticator.examine(exchange, nobody);
+                authenticator.authenticate(exchange, nobody);
             }
         });
         assertThat(bytes).isZero();

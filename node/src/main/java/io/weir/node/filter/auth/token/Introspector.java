@@ -163,7 +163,7 @@ final class Introspector implements TokenJudge {
     private static final class Introspected extends VerifiedToken {
         private final long endMillis;
 
-        Introspected(byte[] hash, Map<String, Object> claims, TokenVerdict.Good times) {
+        Introspected(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times) {
             super(hash, claims, times);
             Long end = Claims.seconds(claims.get("exp"));
             endMillis = end == null ? Long.MAX_VALUE : millis(end);
@@ -183,11 +183,11 @@ final class Introspector implements TokenJudge {
         if (foreign) {
             return DenialReason.TOKEN_ISSUER;
         }
-        TokenVerdict verdict = rules.judge("", ending(claims, now));
-        if (verdict instanceof TokenVerdict.Bad bad) {
+        TokenVerdict verdict = rules.validate("", ending(claims, now));
+        if (verdict instanceof TokenVerdict.Invalid bad) {
             return bad.reason();
         }
-        TokenVerdict.Good good = (TokenVerdict.Good) verdict;
+        TokenVerdict.Valid good = (TokenVerdict.Valid) verdict;
         if (good.holdsAt(now)) {
             return null;
         }
@@ -195,9 +195,9 @@ final class Introspector implements TokenJudge {
     }
 
     /** The validity period of a token that passed {@link #flaw}. */
-    private TokenVerdict.Good times(Map<String, Object> claims, long now) {
-        TokenVerdict.Good good = (TokenVerdict.Good) rules.judge("", ending(claims, now));
-        return new TokenVerdict.Good(good.fromSeconds(), Math.min(good.untilSeconds(), now + cacheSeconds));
+    private TokenVerdict.Valid times(Map<String, Object> claims, long now) {
+        TokenVerdict.Valid good = (TokenVerdict.Valid) rules.validate("", ending(claims, now));
+        return new TokenVerdict.Valid(good.fromSeconds(), Math.min(good.untilSeconds(), now + cacheSeconds));
     }
 
     private Map<String, Object> ending(Map<String, Object> claims, long now) {

@@ -55,7 +55,7 @@ public final class SessionToken extends VerifiedToken {
             Use use,
             Grant grant,
             List<String> names) {
-        super(hash, claims, new TokenVerdict.Good(Long.MIN_VALUE, end));
+        super(hash, claims, new TokenVerdict.Valid(Long.MIN_VALUE, end));
         this.id = id;
         this.started = started;
         this.seen = seen;

@@ -92,7 +92,7 @@ final class TokenVerifier implements TokenJudge {
     public boolean isMeant(byte[] token) {
         Jws parsed = token.length > longest ? null : Jws.parse(token);
         Map<String, Object> claims = parsed == null ? null : StrictJson.object(parsed.payload());
-        return claims != null && rules.isMeant(claims);
+        return claims != null && rules.matchesIssuerAndAudience(claims);
     }
 
     @Override
@@ -142,7 +142,8 @@ final class TokenVerifier implements TokenJudge {
     /** The issuer may have published the key after the last fetch. Such a token is not reported as invalid. */
     private Outcome withoutKey(Jws token, KeySet keys) {
         Map<String, Object> claims = keys.misses(token.kid()) ? StrictJson.object(token.payload()) : null;
-        Long issued = claims == null || !rules.isMeant(claims) ? null : Claims.seconds(claims.get("iat"));
+        Long issued =
+                claims == null || !rules.matchesIssuerAndAudience(claims) ? null : Claims.seconds(claims.get("iat"));
         return issued != null && source.areOlderThan(issued)
                 ? Outcome.UNKNOWN
                 : new Outcome.Bad(DenialReason.TOKEN_KEY);
@@ -170,11 +171,11 @@ final class TokenVerifier implements TokenJudge {
         if (claims == null) {
             return refuse(question, keys, now, DenialReason.TOKEN_MALFORMED);
         }
-        TokenVerdict verdict = rules.judge(question.token.type(), claims);
-        if (verdict instanceof TokenVerdict.Bad bad) {
+        TokenVerdict verdict = rules.validate(question.token.type(), claims);
+        if (verdict instanceof TokenVerdict.Invalid bad) {
             return refuse(question, keys, now, bad.reason());
         }
-        TokenVerdict.Good times = (TokenVerdict.Good) verdict;
+        TokenVerdict.Valid times = (TokenVerdict.Valid) verdict;
         if (now >= times.untilSeconds()) {
             return refuse(question, keys, now, DenialReason.TOKEN_EXPIRED);
         }
@@ -199,7 +200,7 @@ final class TokenVerifier implements TokenJudge {
         /** The last key set known to contain the key. */
         private volatile KeySet keys;
 
-        SignedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Good times, VerifyingKey key, KeySet keys) {
+        SignedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times, VerifyingKey key, KeySet keys) {
             super(hash, claims, times);
             this.key = key;
             this.keys = keys;

@@ -7,13 +7,13 @@ import java.util.Map;
 /** A verified token with its validity period. Thread-safe. */
 public class VerifiedToken extends TokenTable.Entry {
     private final Map<String, Object> claims;
-    private final TokenVerdict.Good times;
+    private final TokenVerdict.Valid times;
     private volatile Seen seen = new Seen(new Object(), new Object(), 0);
 
     /** A result derived from the token at one version of the revocation list. */
     private record Seen(Object by, Object conclusion, long version) {}
 
-    VerifiedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Good times) {
+    VerifiedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times) {
         super(hash, times.untilSeconds());
         this.claims = Collections.unmodifiableMap(claims);
         this.times = times;
