@@ -18,7 +18,7 @@ import io.weir.node.filter.adapt.AdaptedVersion;
 import io.weir.node.filter.auth.AuthenticateFilter;
 import io.weir.node.filter.auth.AuthenticationState;
 import io.weir.node.filter.auth.AuthorizeFilter;
-import io.weir.node.filter.auth.Consumers;
+import io.weir.node.filter.auth.ConsumerIndex;
 import io.weir.node.filter.auth.IdentityFields;
 import io.weir.node.filter.auth.RefererFilter;
 import io.weir.node.filter.auth.WithholdFilter;
@@ -80,7 +80,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private final Map<String, Filter> limitFilters = new HashMap<>();
     private final FilterFactories factories = new FilterFactories();
     private final GatewayConfig document;
-    private final Consumers consumers;
+    private final ConsumerIndex consumers;
     private final CompilerPorts ports;
     private final AuthenticationState authentication;
     private final Set<String> opensAll;
@@ -96,7 +96,7 @@ final class FilterChain implements PolicyModule.Gateway {
         this.document = document;
         this.ports = ports;
         this.authentication = authentication;
-        this.consumers = new Consumers(document.consumers(), ports.revocations());
+        this.consumers = new ConsumerIndex(document.consumers(), ports.revocations());
         for (Policy policy : document.policies()) {
 
             policies.put(policy.name(), policy);

@@ -15,7 +15,7 @@ import java.util.Locale;
 /** Authenticates by an API key at one location of the request. */
 final class ApiKeyAuthenticator implements Authenticator {
     private final Credential.ApiKey place;
-    private final Consumers consumers;
+    private final ConsumerIndex consumers;
     private final CredentialStripper stripping;
     private final Guesses guesses;
     private final FieldName field;
@@ -51,7 +51,7 @@ final class ApiKeyAuthenticator implements Authenticator {
         Result result = place.place() == Credential.Place.QUERY
                 ? consumers.byEncodedKey(buffer, start, end)
                 : consumers.byKey(buffer, start, end);
-        return result == Consumers.UNKNOWN ? new Result.InvalidCredential(new FailedLogin("", start, end)) : result;
+        return result == ConsumerIndex.UNKNOWN ? new Result.InvalidCredential(new FailedLogin("", start, end)) : result;
     }
 
     @Override

@@ -80,7 +80,7 @@ public final class AuthenticateFilter implements Filter {
     }
 
     public static AuthenticateFilter of(
-            Policy.Authenticate policy, Consumers consumers, CompilerPorts ports, AuthenticationState state) {
+            Policy.Authenticate policy, ConsumerIndex consumers, CompilerPorts ports, AuthenticationState state) {
         List<Authenticator> authenticators = new ArrayList<>();
         Guesses guesses = state.guesses(policy.guessing());
         CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());

@@ -103,7 +103,7 @@ interface Authenticator {
 
     /** The dependencies of one policy's authenticators. */
     record AuthenticatorContext(
-            Consumers consumers,
+            ConsumerIndex consumers,
             CompilerPorts ports,
             AuthenticationState state,
             CredentialStripper stripping,

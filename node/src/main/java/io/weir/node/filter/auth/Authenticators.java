@@ -67,7 +67,7 @@ final class Authenticators {
         /** A connection may outlive its certificate. */
         private record Read(Result result, long endMillis) {}
 
-        MtlsAuthenticator(Credential.Mtls mtls, Consumers consumers) {
+        MtlsAuthenticator(Credential.Mtls mtls, ConsumerIndex consumers) {
             by = mtls.by();
             for (Consumer consumer : consumers.all()) {
                 Result known = new Result.ValidCredential(consumers.named(consumer.name(), "mtls"));
@@ -121,7 +121,7 @@ final class Authenticators {
 
         private final Result result;
 
-        AnonymousAuthenticator(Credential.Anonymous anonymous, Consumers consumers) {
+        AnonymousAuthenticator(Credential.Anonymous anonymous, ConsumerIndex consumers) {
             result = anonymous
                     .consumer()
                     .<Result>map(name -> new Result.ValidCredential(consumers.named(name, METHOD)))

@@ -65,7 +65,7 @@ final class BasicAuthenticator implements Authenticator {
         basic.users().ifPresent(file -> addAll(file, parts));
     }
 
-    private void add(Consumer.Basic basic, Consumers consumers, String consumer) {
+    private void add(Consumer.Basic basic, ConsumerIndex consumers, String consumer) {
         PasswordHash hash = PasswordHash.parse(basic.password())
                 .orElseThrow(() -> new IllegalArgumentException("consumer \"" + consumer + "\" has no password hash"));
         add(

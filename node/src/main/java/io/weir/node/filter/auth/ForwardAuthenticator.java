@@ -37,7 +37,7 @@ final class ForwardAuthenticator implements Authenticator {
 
     private final Credential.ForwardAuth policy;
     private final TrustedCalls calls;
-    private final Consumers consumers;
+    private final ConsumerIndex consumers;
     private final AuthRequestBuilder question;
     private final FieldName[] identityHeaders;
     private final boolean usesAuthorization;

@@ -44,7 +44,7 @@ final class SignatureKeys {
      * @throws StagingException if a key is unusable
      */
     SignatureKeys(AuthenticatorContext parts, Set<SignatureAlgorithm> accepted, String method) {
-        Consumers consumers = parts.consumers();
+        ConsumerIndex consumers = parts.consumers();
         revocations = parts.ports().revocations();
         for (Consumer consumer : consumers.all()) {
             Identity owner = consumers.named(consumer.name(), method);

@@ -18,20 +18,21 @@ import org.jspecify.annotations.Nullable;
 final class TokenIdentities {
     private static final int MAX_NAME_LENGTH = 256;
 
-    private final Consumers consumers;
+    private final ConsumerIndex consumers;
     private final Revocations revocations;
     private final String issuer;
     private final ClaimMapping mapping;
     private final String method;
     private final List<String> keptGroups;
 
-    TokenIdentities(Consumers consumers, Revocations revocations, String issuer, ClaimMapping mapping, String method) {
+    TokenIdentities(
+            ConsumerIndex consumers, Revocations revocations, String issuer, ClaimMapping mapping, String method) {
         this(consumers, revocations, issuer, mapping, method, ConsumerPlan.ALL_GROUPS);
     }
 
     /** @param keptGroups patterns of the groups retained in the claims */
     TokenIdentities(
-            Consumers consumers,
+            ConsumerIndex consumers,
             Revocations revocations,
             String issuer,
             ClaimMapping mapping,

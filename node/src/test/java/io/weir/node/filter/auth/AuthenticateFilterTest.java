@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class AuthenticateFilterTest {
-    private static final Consumers CONSUMERS = new Consumers(
+    private static final ConsumerIndex CONSUMERS = new ConsumerIndex(
             List.of(
                     Consumer.of("acme", List.of("gold", "eu"), List.of(key("acme-key"), key("acme+2&key"))),
                     Consumer.of("beta", List.of(), List.of(key("beta-key")))),
@@ -93,7 +93,7 @@ final class AuthenticateFilterTest {
 
     @Test
     void aKeyOfAnyLengthIsAnswered() {
-        for (int length : List.of(Consumers.MAX_KEY_LENGTH, Consumers.MAX_KEY_LENGTH + 1, 60_000)) {
+        for (int length : List.of(ConsumerIndex.MAX_KEY_LENGTH, ConsumerIndex.MAX_KEY_LENGTH + 1, 60_000)) {
             String head = "GET /a?api-key=" + "k".repeat(length) + " HTTP/1.1\r\nX-Api-Key: " + "k".repeat(length);
             assertThat(filter.onRequest(TestExchange.of(head))).isEqualTo(Outcome.ANSWERED);
         }

@@ -40,7 +40,7 @@ final class AuthorizeFilterTest {
                         Requirement.anyOf(
                                 new Credential.ApiKey(Credential.Place.HEADER, "X-Api-Key", Optional.empty()),
                                 new Credential.Anonymous(Optional.empty()))),
-                new Consumers(List.of(), Revocations.NONE),
+                new ConsumerIndex(List.of(), Revocations.NONE),
                 ports,
                 new AuthenticationState(ports));
         return new AuthorizeFilter(new AccessDecision(rule), Optional.of(authenticate), new FieldName[0]);

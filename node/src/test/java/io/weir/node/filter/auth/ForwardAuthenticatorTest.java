@@ -55,7 +55,7 @@ final class ForwardAuthenticatorTest {
                 false,
                 Optional.of(new SecretRef(SecretRef.Kind.FILE, "trust.pem")));
         AuthenticatorContext parts = new AuthenticatorContext(
-                new Consumers(List.of(), Revocations.NONE),
+                new ConsumerIndex(List.of(), Revocations.NONE),
                 ports,
                 new AuthenticationState(ports),
                 new CredentialStripper(false),

@@ -179,7 +179,7 @@ final class GuessesTest {
                 new Credential.Basic("weir", Optional.empty()));
         return AuthenticateFilter.of(
                 new Policy.Authenticate("in", either, false, Map.of(), guessing),
-                new Consumers(DECLARED, Revocations.NONE),
+                new ConsumerIndex(DECLARED, Revocations.NONE),
                 ports,
                 new AuthenticationState(ports));
     }

@@ -90,7 +90,8 @@ final class MtlsAuthenticatorTest {
 
     private static Authenticator authenticator(String by, Consumer... consumers) {
         Credential.By kind = Credential.By.valueOf(by.toUpperCase(Locale.ROOT).replace('-', '_'));
-        return new MtlsAuthenticator(new Credential.Mtls(kind), new Consumers(List.of(consumers), Revocations.NONE));
+        return new MtlsAuthenticator(
+                new Credential.Mtls(kind), new ConsumerIndex(List.of(consumers), Revocations.NONE));
     }
 
     private static Consumer consumer(String name, String certificate) {

@@ -51,7 +51,7 @@ final class SignatureKeysTest {
                         Runnable::run)
                 .apply(FakePorts.compiler(new EndpointStatuses(), FakePorts.NO_LIMITS, HostResolver.SYSTEM));
         AuthenticatorContext parts = new AuthenticatorContext(
-                new Consumers(List.of(consumers), revocations),
+                new ConsumerIndex(List.of(consumers), revocations),
                 ports,
                 new AuthenticationState(ports),
                 new CredentialStripper(false),

@@ -54,6 +54,6 @@ final class SignedFilters {
                 Credential.Hmac.HEADERS, List.of(HMAC), Credential.Hmac.CLOCK_SKEW, Credential.Replay.ALLOW, 1000);
         Policy.Authenticate policy = Policy.Authenticate.of("in", Requirement.anyOf(signature, hmac));
         return AuthenticateFilter.of(
-                policy, new Consumers(List.of(acme), Revocations.NONE), ports, new AuthenticationState(ports));
+                policy, new ConsumerIndex(List.of(acme), Revocations.NONE), ports, new AuthenticationState(ports));
     }
 }

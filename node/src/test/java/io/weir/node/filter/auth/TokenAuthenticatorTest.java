@@ -72,7 +72,7 @@ class TokenAuthenticatorTest {
         return TokenAuthenticator.of(
                 jwt,
                 new AuthenticatorContext(
-                        new Consumers(CONSUMERS, Revocations.NONE),
+                        new ConsumerIndex(CONSUMERS, Revocations.NONE),
                         ports,
                         new AuthenticationState(ports),
                         new CredentialStripper(false),

@@ -12,7 +12,7 @@ import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.auth.AuthenticateFilter;
 import io.weir.node.filter.auth.AuthenticationState;
-import io.weir.node.filter.auth.Consumers;
+import io.weir.node.filter.auth.ConsumerIndex;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
@@ -85,7 +85,7 @@ final class RenewedSessionTest {
                 new CacheStores());
         return AuthenticateFilter.of(
                 Policy.Authenticate.of("in", Requirement.anyOf(OIDC)),
-                new Consumers(List.of(), Revocations.NONE),
+                new ConsumerIndex(List.of(), Revocations.NONE),
                 ports,
                 new AuthenticationState(ports));
     }

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** All consumers of a revision, found by their names and API keys. Thread-safe. */
-public final class Consumers {
+public final class ConsumerIndex {
     /** Bounds the hashing work per request; longer keys never match. */
     static final int MAX_KEY_LENGTH = 1024;
 
@@ -57,7 +57,7 @@ public final class Consumers {
         final byte[] key = new byte[MAX_KEY_LENGTH];
     }
 
-    public Consumers(List<Consumer> consumers, Revocations revocations) {
+    public ConsumerIndex(List<Consumer> consumers, Revocations revocations) {
         this.revocations = revocations;
         all = List.copyOf(consumers);
         List<Key> found = new ArrayList<>();
