@@ -135,7 +135,7 @@ public final class AuthenticateFilter implements Filter {
         if (own != null) {
             return own.serve(exchange);
         }
-        return new Examination(this, exchange, authenticators, need).run();
+        return new CredentialCheck(this, exchange, authenticators, need).run();
     }
 
     /** The login that owns the requested page. If several share its path, the one that started the flow. */

@@ -115,7 +115,7 @@ final class Authenticators {
         }
     }
 
-    /** Admits requests without a credential. {@link Examination} excludes those with an invalid one. */
+    /** Admits requests without a credential. {@link CredentialCheck} excludes those with an invalid one. */
     static final class AnonymousAuthenticator implements Authenticator {
         static final String METHOD = "anonymous";
 

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the credentials of one request in order. Runs on the exchange's loop. */
-final class Examination implements Authenticator.AuthCallback {
+final class CredentialCheck implements Authenticator.AuthCallback {
     private final AuthenticateFilter filter;
     private final FilterContext exchange;
     private final Authenticator[] authenticators;
@@ -21,7 +21,7 @@ final class Examination implements Authenticator.AuthCallback {
     private boolean wrong;
     private boolean waits;
 
-    Examination(AuthenticateFilter filter, FilterContext exchange, Authenticator[] authenticators, Need need) {
+    CredentialCheck(AuthenticateFilter filter, FilterContext exchange, Authenticator[] authenticators, Need need) {
         this.filter = filter;
         this.exchange = exchange;
         this.authenticators = authenticators;
