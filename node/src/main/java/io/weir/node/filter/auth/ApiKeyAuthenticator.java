@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
-import io.weir.node.filter.auth.Guesses.FailedLogin;
+import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.RequestHead;
@@ -17,7 +17,7 @@ final class ApiKeyAuthenticator implements Authenticator {
     private final Credential.ApiKey place;
     private final ConsumerIndex consumers;
     private final CredentialStripper stripping;
-    private final Guesses guesses;
+    private final FailedLoginLimiter guesses;
     private final FieldName field;
     /** Also matches the spellings that CGI treats as the same header. */
     private final FieldName spellings;

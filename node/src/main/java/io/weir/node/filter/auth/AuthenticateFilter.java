@@ -50,7 +50,7 @@ public final class AuthenticateFilter implements Filter {
     private final IdentityHeaderTemplates forwarded;
     private final Revocations revocations;
     private final Freshness freshness;
-    private final Guesses guesses;
+    private final FailedLoginLimiter guesses;
     private final String wanted;
 
     private AuthenticateFilter(
@@ -59,7 +59,7 @@ public final class AuthenticateFilter implements Filter {
             Need need,
             IdentityHeaderTemplates forwarded,
             Revocations revocations,
-            Guesses guesses) {
+            FailedLoginLimiter guesses) {
         this.guesses = guesses;
         this.authenticators = authenticators.toArray(Authenticator[]::new);
         this.logins = authenticators.stream()
@@ -82,7 +82,7 @@ public final class AuthenticateFilter implements Filter {
     public static AuthenticateFilter of(
             Policy.Authenticate policy, ConsumerIndex consumers, CompilerPorts ports, AuthenticationState state) {
         List<Authenticator> authenticators = new ArrayList<>();
-        Guesses guesses = state.guesses(policy.guessing());
+        FailedLoginLimiter guesses = state.guesses(policy.guessing());
         CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());
         AuthenticatorContext parts = new AuthenticatorContext(consumers, ports, state, stripping, guesses);
         Need need = need(policy.requirement(), parts, authenticators);
@@ -170,7 +170,7 @@ public final class AuthenticateFilter implements Filter {
                 Revocations.Kind.CONSUMER, identity.consumer().name());
     }
 
-    Guesses guesses() {
+    FailedLoginLimiter guesses() {
         return guesses;
     }
 

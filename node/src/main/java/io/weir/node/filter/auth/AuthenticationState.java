@@ -17,7 +17,7 @@ public final class AuthenticationState {
     private final PasswordChecks passwords;
     private final BoundedWork signatures;
     private final Limiters limiters;
-    private final Map<FailedLoginLimit, Guesses> guesses = new ConcurrentHashMap<>();
+    private final Map<FailedLoginLimit, FailedLoginLimiter> guesses = new ConcurrentHashMap<>();
 
     public AuthenticationState(CompilerPorts ports) {
         passwords = new PasswordChecks(ports.workers());
@@ -35,8 +35,8 @@ public final class AuthenticationState {
     }
 
     /** Shared by policies with the same limit, so that failures count against all of them. */
-    Guesses guesses(Optional<FailedLoginLimit> terms) {
-        return terms.map(some -> guesses.computeIfAbsent(some, one -> Guesses.of(one, limiters)))
-                .orElse(Guesses.NOT_COUNTED);
+    FailedLoginLimiter guesses(Optional<FailedLoginLimit> terms) {
+        return terms.map(some -> guesses.computeIfAbsent(some, one -> FailedLoginLimiter.of(one, limiters)))
+                .orElse(FailedLoginLimiter.NOT_COUNTED);
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.filter.auth.Guesses.FailedLogin;
+import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
@@ -107,7 +107,7 @@ interface Authenticator {
             CompilerPorts ports,
             AuthenticationState state,
             CredentialStripper stripping,
-            Guesses guesses) {}
+            FailedLoginLimiter guesses) {}
 
     /**
      * Strips credentials according to the policy. Authenticators use this instead of the exchange's own methods.

@@ -9,7 +9,7 @@ import io.weir.node.decide.auth.BasicCredentials;
 import io.weir.node.decide.auth.Passwords;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
-import io.weir.node.filter.auth.Guesses.FailedLogin;
+import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.StagingException;
@@ -48,7 +48,7 @@ final class BasicAuthenticator implements Authenticator {
     private final String challenge;
     private final CredentialStripper stripping;
     private final PasswordChecks checks;
-    private final Guesses guesses;
+    private final FailedLoginLimiter guesses;
     private final Map<String, Login> logins = new HashMap<>();
     private final List<Login> hashes = new ArrayList<>();
 

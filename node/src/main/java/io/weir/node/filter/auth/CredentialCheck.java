@@ -106,13 +106,13 @@ final class CredentialCheck implements Authenticator.AuthCallback {
     }
 
     private Outcome charged(long pauseNanos) {
-        if (pauseNanos == Guesses.WAIT) {
+        if (pauseNanos == FailedLoginLimiter.WAIT) {
             return Outcome.WAIT;
         }
         if (pauseNanos == 0) {
             return Outcome.CONTINUE;
         }
-        Guesses.reject(exchange, pauseNanos);
+        FailedLoginLimiter.reject(exchange, pauseNanos);
         return Outcome.ANSWERED;
     }
 

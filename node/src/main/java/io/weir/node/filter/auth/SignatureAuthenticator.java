@@ -8,7 +8,7 @@ import io.weir.node.decide.signature.SignatureInput.SignatureBase;
 import io.weir.node.decide.signature.SignatureInput.SignatureTerms;
 import io.weir.node.decide.signature.SignedRequest;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
-import io.weir.node.filter.auth.Guesses.FailedLogin;
+import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.FieldName;

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.node.filter.auth.Authenticator.AuthCallback;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.filter.auth.Guesses.FailedLogin;
+import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.filter.auth.SignatureKeys.Candidates;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.BoundedWork;

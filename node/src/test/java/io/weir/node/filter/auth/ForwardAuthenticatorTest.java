@@ -59,7 +59,7 @@ final class ForwardAuthenticatorTest {
                 ports,
                 new AuthenticationState(ports),
                 new CredentialStripper(false),
-                Guesses.NOT_COUNTED);
+                FailedLoginLimiter.NOT_COUNTED);
         return new ForwardAuthenticator(policy, parts);
     }
 

@@ -55,7 +55,7 @@ final class SignatureKeysTest {
                 ports,
                 new AuthenticationState(ports),
                 new CredentialStripper(false),
-                Guesses.NOT_COUNTED);
+                FailedLoginLimiter.NOT_COUNTED);
         return new SignatureKeys(parts, EnumSet.allOf(SignatureAlgorithm.class), "signature");
     }
 

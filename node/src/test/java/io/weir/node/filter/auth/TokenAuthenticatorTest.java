@@ -76,7 +76,7 @@ class TokenAuthenticatorTest {
                         ports,
                         new AuthenticationState(ports),
                         new CredentialStripper(false),
-                        Guesses.NOT_COUNTED));
+                        FailedLoginLimiter.NOT_COUNTED));
     }
 
     private static Map<String, Object> claims() {

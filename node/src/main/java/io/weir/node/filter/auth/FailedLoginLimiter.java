@@ -29,12 +29,12 @@ import javax.crypto.spec.SecretKeySpec;
  * that key until one is available. The cluster therefore reports exactly as many failures as the limits allow. A valid
  * credential is not counted and costs one lookup in a usually empty table. Thread-safe, never blocks.
  */
-final class Guesses {
+final class FailedLoginLimiter {
     /** {@link ChargeCallback#charged} will be called. */
     static final long WAIT = -1;
 
     /** For policies without a failure limit. */
-    static final Guesses NOT_COUNTED = new Guesses(new Limiter[0]);
+    static final FailedLoginLimiter NOT_COUNTED = new FailedLoginLimiter(new Limiter[0]);
 
     private static final Problem TOO_MANY =
             Problem.of(429, "too-many-failures", "Too many failed authentication attempts");
@@ -55,11 +55,11 @@ final class Guesses {
             .expireAfterWrite(Duration.ofMinutes(10))
             .build();
 
-    private Guesses(Limiter[] limiters) {
+    private FailedLoginLimiter(Limiter[] limiters) {
         this.limiters = limiters;
     }
 
-    static Guesses of(FailedLoginLimit terms, Limiters limiters) {
+    static FailedLoginLimiter of(FailedLoginLimit terms, Limiters limiters) {
         double rate = terms.failures() / (terms.per().toMillis() / 1e3);
         Limiter[] made = new Limiter[COUNTED.length];
         for (int i = 0; i < made.length; i++) {
@@ -72,7 +72,7 @@ final class Guesses {
                     (long) terms.failures() * times,
                     Policy.WhenOwnerLost.SHARE));
         }
-        return new Guesses(made);
+        return new FailedLoginLimiter(made);
     }
 
     /** Receives the result of an asynchronous charge. */

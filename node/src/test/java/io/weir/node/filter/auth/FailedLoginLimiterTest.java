@@ -40,7 +40,7 @@ import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class GuessesTest {
+final class FailedLoginLimiterTest {
     private static final int FAILURES = 3;
     private static final FailedLoginLimit TERMS = new FailedLoginLimit(FAILURES, Duration.ofHours(10));
 
