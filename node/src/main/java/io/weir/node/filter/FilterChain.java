@@ -19,7 +19,7 @@ import io.weir.node.filter.auth.AuthenticateFilter;
 import io.weir.node.filter.auth.AuthenticationState;
 import io.weir.node.filter.auth.AuthorizeFilter;
 import io.weir.node.filter.auth.ConsumerIndex;
-import io.weir.node.filter.auth.IdentityFields;
+import io.weir.node.filter.auth.IdentityHeaders;
 import io.weir.node.filter.auth.RefererFilter;
 import io.weir.node.filter.auth.WithholdFilter;
 import io.weir.node.filter.auth.WithholdFilter.HostCredentials;
@@ -105,7 +105,7 @@ final class FilterChain implements PolicyModule.Gateway {
             }
         }
         opensAll = Set.copyOf(Guards.opens(policies.values()));
-        identityFields = IdentityFields.of(document);
+        identityFields = IdentityHeaders.of(document);
         dropIdentity = new StripIdentityHeadersFilter(identityFields);
         hostCredentials = new HostCredentials(document);
         deniesWithoutRule = document.defaults().deniesWithoutRule();

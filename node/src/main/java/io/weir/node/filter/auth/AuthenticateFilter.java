@@ -8,7 +8,7 @@ import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
-import io.weir.node.filter.auth.IdentityFields.IdentityHeaderTemplates;
+import io.weir.node.filter.auth.IdentityHeaders.IdentityHeaderTemplates;
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.DenialReason;

@@ -92,7 +92,7 @@ public final class ConsumerIndex {
 
     private Identity identity(ConsumerPlan plan, String method) {
         Tenure tenure = revocations.tenure(Revocations.Kind.CONSUMER, plan.name());
-        return new Identity(plan, method, Set.of(), Map.of(), IdentityFields.lines(plan), tenure);
+        return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), tenure);
     }
 
     /** An identity for a caller that the configuration does not declare. */

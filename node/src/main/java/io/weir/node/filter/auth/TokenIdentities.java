@@ -99,6 +99,6 @@ final class TokenIdentities {
                 .filter(claim -> Claims.isIncomplete(claims, claim))
                 .isPresent();
         ConsumerPlan plan = told.knownIn(incomplete ? List.of() : keptGroups);
-        return new Identity(plan, method, scopes, claims, IdentityFields.lines(plan), tenure(claims, plan.name()));
+        return new Identity(plan, method, scopes, claims, IdentityHeaders.lines(plan), tenure(claims, plan.name()));
     }
 }

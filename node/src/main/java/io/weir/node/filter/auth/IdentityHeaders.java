@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * The headers that identify the caller to backends. If any authenticate policy exists, they are stripped from client
  * requests on all routes. So are variants with {@code _} for {@code -}, which many backends treat as equal.
  */
-public final class IdentityFields {
+public final class IdentityHeaders {
     private static final List<String> ALWAYS = List.of("X-Consumer-Name", "X-Consumer-Groups", "X-Consumer-Plan");
 
-    private IdentityFields() {}
+    private IdentityHeaders() {}
 
     /** All identity headers; empty if no policy authenticates. */
     public static FieldName[] of(GatewayConfig document) {
