@@ -41,7 +41,7 @@ public final class AuthenticateFilter implements Filter {
             .withDetail("This login does not match any consumer of the gateway.");
 
     private final Authenticator[] authenticators;
-    private final LoginPages[] logins;
+    private final LoginEndpoints[] logins;
     /** These always strip credentials, even if the policy forwards them. */
     private final Authenticator[] strippers;
 
@@ -65,7 +65,7 @@ public final class AuthenticateFilter implements Filter {
         this.logins = authenticators.stream()
                 .map(Authenticator::login)
                 .filter(Objects::nonNull)
-                .toArray(LoginPages[]::new);
+                .toArray(LoginEndpoints[]::new);
         this.forwards = !strippers.isEmpty();
         this.strippers = forwards ? strippers.toArray(Authenticator[]::new) : this.authenticators;
         this.wanted = authenticators.stream()
@@ -131,7 +131,7 @@ public final class AuthenticateFilter implements Filter {
     }
 
     private Outcome examine(FilterContext exchange) {
-        LoginPages own = logins.length == 0 ? null : owner(exchange.head());
+        LoginEndpoints own = logins.length == 0 ? null : owner(exchange.head());
         if (own != null) {
             return own.serve(exchange);
         }
@@ -139,9 +139,9 @@ public final class AuthenticateFilter implements Filter {
     }
 
     /** The login that owns the requested page. If several share its path, the one that started the flow. */
-    private @Nullable LoginPages owner(RequestHead head) {
-        LoginPages owner = null;
-        for (LoginPages login : logins) {
+    private @Nullable LoginEndpoints owner(RequestHead head) {
+        LoginEndpoints owner = null;
+        for (LoginEndpoints login : logins) {
             if (login.owns(head) && (owner == null || logins.length > 1 && login.began(head))) {
                 owner = login;
             }
@@ -202,7 +202,7 @@ public final class AuthenticateFilter implements Filter {
 
     private Outcome reject(FilterContext exchange, Need needed, Result[] results, State[] standings) {
         for (int i = 0; i < results.length; i++) {
-            LoginPages pages = authenticators[i].login();
+            LoginEndpoints pages = authenticators[i].login();
             if (pages != null && results[i] instanceof Result.UnknownSubject) {
                 exchange.log().denialReason(reason(results));
                 return pages.reject(exchange, STRANGER);
@@ -226,11 +226,11 @@ public final class AuthenticateFilter implements Filter {
      */
     @Nullable
     Outcome beginLogin(FilterContext exchange, Need needed, Result[] results, State[] standings, int end) {
-        if (logins.length == 0 || !LoginPages.isNavigation(exchange.head())) {
+        if (logins.length == 0 || !LoginEndpoints.isNavigation(exchange.head())) {
             return null;
         }
         for (int i = 0; i < end; i++) {
-            LoginPages pages = authenticators[i].login();
+            LoginEndpoints pages = authenticators[i].login();
             if (pages != null && results[i] instanceof Result.Absent && couldSatisfy(i, needed, standings)) {
                 return pages.begin(exchange);
             }
@@ -265,7 +265,7 @@ public final class AuthenticateFilter implements Filter {
      */
     @Nullable
     Outcome redirectToLogin(FilterContext exchange) {
-        return logins.length > 0 && LoginPages.isNavigation(exchange.head()) ? logins[0].begin(exchange) : null;
+        return logins.length > 0 && LoginEndpoints.isNavigation(exchange.head()) ? logins[0].begin(exchange) : null;
     }
 
     /** A credential that could not be checked must not be reported as invalid. */

@@ -81,7 +81,7 @@ interface Authenticator {
     }
 
     /** The login flow that issues this credential, or null. */
-    default @Nullable LoginPages login() {
+    default @Nullable LoginEndpoints login() {
         return null;
     }
 

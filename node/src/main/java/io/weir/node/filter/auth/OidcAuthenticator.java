@@ -28,7 +28,7 @@ final class OidcAuthenticator implements Authenticator {
     private final AuthenticatorContext parts;
     private final Logins logins;
     private final LoginCookies cookies;
-    private final LoginPages pages;
+    private final LoginEndpoints pages;
     private final TokenIdentities identities;
     private final Revocations revocations;
     private final CredentialStripper stripping;
@@ -38,7 +38,7 @@ final class OidcAuthenticator implements Authenticator {
         this.parts = parts;
         logins = parts.ports().providers().logins(policy);
         cookies = new LoginCookies(policy.session().cookie());
-        pages = new LoginPages(policy, logins, cookies, parts.ports().replays());
+        pages = new LoginEndpoints(policy, logins, cookies, parts.ports().replays());
         revocations = parts.ports().revocations();
         stripping = parts.stripping();
         identities = new TokenIdentities(
@@ -51,7 +51,7 @@ final class OidcAuthenticator implements Authenticator {
     }
 
     @Override
-    public LoginPages login() {
+    public LoginEndpoints login() {
         return pages;
     }
 

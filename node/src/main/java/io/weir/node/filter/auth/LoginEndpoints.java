@@ -24,7 +24,7 @@ import java.util.Locale;
  * The gateway's login endpoints for one issuer: redirects browsers to the issuer, handles the callback and returns them
  * to the original page. Always ends the exchange. Thread-safe.
  */
-final class LoginPages {
+final class LoginEndpoints {
     private static final Problem FAILED = Problem.of(403, "login-failed", "Login failed");
     private static final Problem UNAVAILABLE =
             Problem.of(503, "authentication-unavailable", "Authentication is temporarily unavailable");
@@ -49,7 +49,7 @@ final class LoginPages {
     private final byte[] logout;
     private final byte[] backChannelLogout;
 
-    LoginPages(Credential.Oidc policy, Logins logins, LoginCookies cookies, Replays replays) {
+    LoginEndpoints(Credential.Oidc policy, Logins logins, LoginCookies cookies, Replays replays) {
         this.replays = replays;
         this.policy = policy;
         this.logins = logins;
