@@ -89,7 +89,7 @@ final class ApiKeyAuthenticator implements Authenticator {
         }
         if (place.place() == Credential.Place.HEADER
                 && scheme.length == 0
-                && Schemes.hasCgiAlias(exchange.head(), field, spellings)) {
+                && AuthSchemes.hasCgiAlias(exchange.head(), field, spellings)) {
             // Never verified, so dropped even if the policy forwards credentials.
             exchange.request().removeClientHeader(spellings);
         }
@@ -99,7 +99,7 @@ final class ApiKeyAuthenticator implements Authenticator {
     @Override
     public boolean isRepeated(RequestHead head) {
         return switch (place.place()) {
-            case HEADER -> Schemes.isRepeated(head, field) || Schemes.hasCgiAlias(head, field, spellings);
+            case HEADER -> AuthSchemes.isRepeated(head, field) || AuthSchemes.hasCgiAlias(head, field, spellings);
             case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), name);
             case COOKIE -> Cookies.isRepeated(head, place.name());
         };
@@ -107,7 +107,7 @@ final class ApiKeyAuthenticator implements Authenticator {
 
     private long find(RequestHead head) {
         return switch (place.place()) {
-            case HEADER -> Schemes.find(head, field, scheme);
+            case HEADER -> AuthSchemes.find(head, field, scheme);
             case QUERY -> QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), name);
             case COOKIE -> Cookies.range(head, place.name());
         };

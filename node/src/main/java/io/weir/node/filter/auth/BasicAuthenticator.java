@@ -108,7 +108,7 @@ final class BasicAuthenticator implements Authenticator {
     @Override
     public Result authenticate(FilterContext exchange, AuthCallback later) {
         RequestHead head = exchange.head();
-        long range = Schemes.find(head, AUTHORIZATION, SCHEME);
+        long range = AuthSchemes.find(head, AUTHORIZATION, SCHEME);
         if (range < 0) {
             return Result.ABSENT;
         }
@@ -125,7 +125,7 @@ final class BasicAuthenticator implements Authenticator {
 
     @Override
     public void strip(FilterContext exchange) {
-        if (Schemes.find(exchange.head(), AUTHORIZATION, SCHEME) >= 0) {
+        if (AuthSchemes.find(exchange.head(), AUTHORIZATION, SCHEME) >= 0) {
             stripping.header(exchange, AUTHORIZATION);
         }
     }
@@ -133,7 +133,7 @@ final class BasicAuthenticator implements Authenticator {
     @Override
     public void withhold(FilterContext exchange) {
         RequestHead head = exchange.head();
-        long range = Schemes.find(head, AUTHORIZATION, SCHEME);
+        long range = AuthSchemes.find(head, AUTHORIZATION, SCHEME);
         BasicCredentials sent =
                 range < 0 ? null : BasicCredentials.parse(head.buffer(), (int) (range >>> 32), (int) range);
         if (sent != null && logins.containsKey(sent.username())) {
@@ -143,7 +143,7 @@ final class BasicAuthenticator implements Authenticator {
 
     @Override
     public boolean isRepeated(RequestHead head) {
-        return Schemes.isRepeated(head, AUTHORIZATION);
+        return AuthSchemes.isRepeated(head, AUTHORIZATION);
     }
 
     private Result check(FilterContext exchange, BasicCredentials sent, FailedLogin guess, AuthCallback later) {

@@ -70,8 +70,8 @@ final class HmacAuthenticator implements Authenticator {
     }
 
     private static long find(RequestHead head) {
-        long range = Schemes.find(head, AUTHORIZATION, HMAC);
-        return range < 0 ? Schemes.find(head, AUTHORIZATION, SIGNATURE) : range;
+        long range = AuthSchemes.find(head, AUTHORIZATION, HMAC);
+        return range < 0 ? AuthSchemes.find(head, AUTHORIZATION, SIGNATURE) : range;
     }
 
     private SignedExamination.Claim claim(HmacInput input, byte[] base, SignedRequest request, FailedLogin guess) {
@@ -124,7 +124,7 @@ final class HmacAuthenticator implements Authenticator {
 
     @Override
     public boolean isRepeated(RequestHead head) {
-        return Schemes.isRepeated(head, AUTHORIZATION);
+        return AuthSchemes.isRepeated(head, AUTHORIZATION);
     }
 
     @Override

@@ -161,7 +161,7 @@ final class SignatureAuthenticator implements Authenticator {
     /** Signature headers may repeat, but not in spellings that only CGI treats as equal. */
     @Override
     public boolean isRepeated(RequestHead head) {
-        return Schemes.hasCgiAlias(head, INPUT, INPUT_SPELLINGS);
+        return AuthSchemes.hasCgiAlias(head, INPUT, INPUT_SPELLINGS);
     }
 
     @Override

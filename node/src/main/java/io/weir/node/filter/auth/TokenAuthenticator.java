@@ -184,7 +184,9 @@ final class TokenAuthenticator implements Authenticator {
                     case COOKIE -> stripping.cookie(exchange, name);
                 }
             }
-            if (place == Place.HEADER && scheme.length == 0 && Schemes.hasCgiAlias(exchange.head(), field, spellings)) {
+            if (place == Place.HEADER
+                    && scheme.length == 0
+                    && AuthSchemes.hasCgiAlias(exchange.head(), field, spellings)) {
                 // Never verified, so dropped even if the policy forwards credentials.
                 exchange.request().removeClientHeader(spellings);
             }
@@ -193,7 +195,7 @@ final class TokenAuthenticator implements Authenticator {
 
         boolean isRepeated(RequestHead head) {
             return switch (place) {
-                case HEADER -> Schemes.isRepeated(head, field) || Schemes.hasCgiAlias(head, field, spellings);
+                case HEADER -> AuthSchemes.isRepeated(head, field) || AuthSchemes.hasCgiAlias(head, field, spellings);
                 case QUERY -> QueryBytes.isRepeated(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
                 case COOKIE -> Cookies.isRepeated(head, name);
             };
@@ -202,7 +204,7 @@ final class TokenAuthenticator implements Authenticator {
         /** Like {@link #take}, without stripping. */
         long find(RequestHead head) {
             return switch (place) {
-                case HEADER -> Schemes.find(head, field, scheme);
+                case HEADER -> AuthSchemes.find(head, field, scheme);
                 case QUERY -> QueryBytes.find(head.buffer(), head.queryStart(), head.queryEnd(), parameter);
                 case COOKIE -> Cookies.range(head, name);
             };

@@ -6,8 +6,8 @@ import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
 
 /** Reads {@code SCHEME SP+ credentials} (RFC 9110 §11.4); tabs are taken for spaces, as lenient backends do. */
-final class Schemes {
-    private Schemes() {}
+final class AuthSchemes {
+    private AuthSchemes() {}
 
     /**
      * The {@link QueryBytes#range} after the scheme in the first matching header; -1 if none.
