@@ -66,7 +66,7 @@ final class HmacAuthenticator implements Authenticator {
             return Result.ANSWERED;
         }
         FailedLogin guess = new FailedLogin("", start, end);
-        return new SignedExamination(exchange, later, parts, claim(input, base, request, guess)).begin();
+        return new SignedRequestCheck(exchange, later, parts, claim(input, base, request, guess)).begin();
     }
 
     private static long find(RequestHead head) {
@@ -74,8 +74,8 @@ final class HmacAuthenticator implements Authenticator {
         return range < 0 ? AuthSchemes.find(head, AUTHORIZATION, SIGNATURE) : range;
     }
 
-    private SignedExamination.Claim claim(HmacInput input, byte[] base, SignedRequest request, FailedLogin guess) {
-        return new SignedExamination.Claim(
+    private SignedRequestCheck.Claim claim(HmacInput input, byte[] base, SignedRequest request, FailedLogin guess) {
+        return new SignedRequestCheck.Claim(
                 keys.candidates(input.keyId(), input.algorithm()),
                 base,
                 input.signature(),

@@ -88,7 +88,7 @@ final class SignatureAuthenticator implements Authenticator {
         if (parts.guesses().rejectIfBlocked(exchange, "")) {
             return Result.ANSWERED;
         }
-        return new SignedExamination(exchange, later, parts, claim(exchange.head(), input, base, request)).begin();
+        return new SignedRequestCheck(exchange, later, parts, claim(exchange.head(), input, base, request)).begin();
     }
 
     /** The first signature with a known key; others may be meant for other recipients. */
@@ -101,11 +101,11 @@ final class SignatureAuthenticator implements Authenticator {
         return found.get(0);
     }
 
-    private SignedExamination.Claim claim(RequestHead head, SignatureInput input, byte[] base, SignedRequest request) {
+    private SignedRequestCheck.Claim claim(RequestHead head, SignatureInput input, byte[] base, SignedRequest request) {
         int field = head.indexOf(SIGNATURE, 0);
         String digest = request.field("content-digest");
         Predicate<byte[]> body = input.mentions("content-digest") ? all -> ContentDigest.matches(digest, all) : null;
-        return new SignedExamination.Claim(
+        return new SignedRequestCheck.Claim(
                 keys.candidates(input.keyId(), input.algorithm()),
                 base,
                 input.signature(),

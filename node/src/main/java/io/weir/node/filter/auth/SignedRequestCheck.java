@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies one signed request. The signature comes first, so that no body is read for an unknown caller. The replay
  * check comes last, so that a failed request does not consume its mark. Runs on the exchange's loop.
  */
-final class SignedExamination {
+final class SignedRequestCheck {
     /** Larger bodies are hashed on a worker. */
     private static final int QUICK_BODY_BYTES = 32 * 1024;
 
@@ -43,7 +43,7 @@ final class SignedExamination {
     private final Replays replays;
     private final Claim claim;
 
-    SignedExamination(FilterContext exchange, AuthCallback later, AuthenticatorContext parts, Claim claim) {
+    SignedRequestCheck(FilterContext exchange, AuthCallback later, AuthenticatorContext parts, Claim claim) {
         this.exchange = exchange;
         this.later = later;
         this.work = parts.state().signatures();
