@@ -21,8 +21,8 @@ import io.weir.node.filter.auth.AuthorizeFilter;
 import io.weir.node.filter.auth.ConsumerIndex;
 import io.weir.node.filter.auth.IdentityHeaders;
 import io.weir.node.filter.auth.RefererFilter;
-import io.weir.node.filter.auth.WithholdFilter;
-import io.weir.node.filter.auth.WithholdFilter.HostCredentials;
+import io.weir.node.filter.auth.StripOtherCredentialsFilter;
+import io.weir.node.filter.auth.StripOtherCredentialsFilter.HostCredentials;
 import io.weir.node.filter.coding.CompressFilter;
 import io.weir.node.filter.coding.CompressFilter.FixedAnswerFilter;
 import io.weir.node.filter.coding.DecompressFilter;
@@ -275,7 +275,7 @@ final class FilterChain implements PolicyModule.Gateway {
             Map<Policy.Authenticate, AuthenticateFilter> others = new LinkedHashMap<>();
             of(List.copyOf(asked), Policy.Authenticate.class)
                     .forEach(policy -> others.put(policy, authenticator(policy)));
-            known = WithholdFilter.of(own, others);
+            known = StripOtherCredentialsFilter.of(own, others);
             withholding.put(key, known);
         }
         return known;

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.filter.auth.WithholdFilter.HostCredentials;
+import io.weir.node.filter.auth.StripOtherCredentialsFilter.HostCredentials;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Strips credentials meant for other routes of the host. A backend could otherwise use a client's session or key on
  * those routes.
  */
-public final class WithholdFilter implements Filter {
+public final class StripOtherCredentialsFilter implements Filter {
     private final Authenticator[] others;
 
-    private WithholdFilter(Collection<Authenticator> others) {
+    private StripOtherCredentialsFilter(Collection<Authenticator> others) {
         this.others = others.toArray(Authenticator[]::new);
     }
 
@@ -45,7 +45,7 @@ public final class WithholdFilter implements Filter {
                 }
             }
         });
-        return withheld.isEmpty() ? Optional.empty() : Optional.of(new WithholdFilter(withheld.values()));
+        return withheld.isEmpty() ? Optional.empty() : Optional.of(new StripOtherCredentialsFilter(withheld.values()));
     }
 
     /** A route that forwards credentials also gets those it does not use, except login sessions. */
