@@ -48,7 +48,7 @@ public final class IdentityProviders implements ProviderCounters {
     private final Secrets secrets;
     private final Sealing sealing;
     private final SessionEnds ends;
-    private final Clock clock;
+    private final TokenClock clock;
     private final BoundedWork work;
     private final ProviderCalls providerCalls;
     private final KeyFetches fetches;
@@ -68,11 +68,11 @@ public final class IdentityProviders implements ProviderCounters {
 
     /** @param workers where signatures are checked and files read; may block */
     public IdentityProviders(HttpCalls calls, Secrets secrets, Sealing sealing, Executor workers, SessionEnds ends) {
-        this(calls, secrets, sealing, workers, ends, Clock.SYSTEM);
+        this(calls, secrets, sealing, workers, ends, TokenClock.SYSTEM);
     }
 
     IdentityProviders(
-            HttpCalls calls, Secrets secrets, Sealing sealing, Executor workers, SessionEnds ends, Clock clock) {
+            HttpCalls calls, Secrets secrets, Sealing sealing, Executor workers, SessionEnds ends, TokenClock clock) {
         this.ends = ends;
         this.secrets = secrets;
         this.sealing = sealing;

@@ -48,7 +48,7 @@ final class Introspector implements TokenJudge {
 
     private final Credential.Introspection policy;
     private final ProviderCalls calls;
-    private final Clock clock;
+    private final TokenClock clock;
     private final FetchCounters counters;
     private final TokenRules rules;
     private final long cacheSeconds;
@@ -58,7 +58,7 @@ final class Introspector implements TokenJudge {
     private final AtomicInteger asking = new AtomicInteger();
     private volatile long quietUntil;
 
-    Introspector(Credential.Introspection policy, ProviderCalls calls, Clock clock, FetchCounters counters) {
+    Introspector(Credential.Introspection policy, ProviderCalls calls, TokenClock clock, FetchCounters counters) {
         this.policy = policy;
         this.calls = calls;
         this.clock = clock;

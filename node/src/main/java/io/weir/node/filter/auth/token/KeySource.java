@@ -40,7 +40,7 @@ final class KeySource implements Keys {
 
     private final String name;
     private final Supplier<CompletionStage<Fetched>> fetch;
-    private final Clock clock;
+    private final TokenClock clock;
     private final FetchCounters counters;
     private final List<Runnable> waiting = new ArrayList<>();
 
@@ -57,7 +57,7 @@ final class KeySource implements Keys {
      * @param name for logs; must not contain secrets
      * @param fetch must not block, and must complete in bounded time
      */
-    KeySource(String name, Supplier<CompletionStage<Fetched>> fetch, Clock clock, FetchCounters counters) {
+    KeySource(String name, Supplier<CompletionStage<Fetched>> fetch, TokenClock clock, FetchCounters counters) {
         this.name = name;
         this.fetch = fetch;
         this.clock = clock;

@@ -90,7 +90,7 @@ public final class Logins {
     private final Credential.Oidc policy;
     private final KeySource source;
     private final Sealing sealing;
-    private final Clock clock;
+    private final TokenClock clock;
     private final Sessions sessions;
     private final Redemption redemption;
     private final SessionRefresh refresh;
@@ -107,7 +107,7 @@ public final class Logins {
             ProviderCalls calls,
             Sealing sealing,
             SessionEnds ends,
-            Clock clock) {
+            TokenClock clock) {
         this.policy = policy;
         this.source = source;
         this.sealing = sealing;

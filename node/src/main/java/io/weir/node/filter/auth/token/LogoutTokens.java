@@ -37,9 +37,9 @@ final class LogoutTokens {
     private final TokenJudge judge;
     private final ProviderSessions names;
     private final SessionEnds ends;
-    private final Clock clock;
+    private final TokenClock clock;
 
-    LogoutTokens(Credential.Oidc policy, TokenJudge judge, SessionEnds ends, Clock clock) {
+    LogoutTokens(Credential.Oidc policy, TokenJudge judge, SessionEnds ends, TokenClock clock) {
         this.policy = policy;
         this.judge = judge;
         this.names = new ProviderSessions(policy);

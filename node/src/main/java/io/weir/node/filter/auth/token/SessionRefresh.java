@@ -75,7 +75,7 @@ final class SessionRefresh {
     private final Sessions sessions;
     private final Supplier<Optional<ProviderDocument>> provider;
     private final Consumer<SessionToken> ended;
-    private final Clock clock;
+    private final TokenClock clock;
     private final Cache<String, CompletableFuture<Refreshed>> lately = Caffeine.newBuilder()
             .maximumSize(MAX_REMEMBERED)
             .expireAfterWrite(Duration.ofSeconds(REMEMBERED_SECONDS))
@@ -91,7 +91,7 @@ final class SessionRefresh {
             Sessions sessions,
             Supplier<Optional<ProviderDocument>> provider,
             Consumer<SessionToken> ended,
-            Clock clock) {
+            TokenClock clock) {
         this.policy = policy;
         this.idTokens = idTokens;
         this.calls = calls;

@@ -51,7 +51,7 @@ public final class Sessions {
 
     private final Sealing sealing;
     private final SessionTerms terms;
-    private final Clock clock;
+    private final TokenClock clock;
     private final long refreshSeconds;
     private final ProviderSessions provider;
     /** Binds sealed cookies to this policy. */
@@ -65,7 +65,7 @@ public final class Sessions {
     private final Cache<String, SessionToken.Use> uses =
             Caffeine.newBuilder().weakValues().build();
 
-    Sessions(Credential.Oidc policy, Sealing sealing, Clock clock) {
+    Sessions(Credential.Oidc policy, Sealing sealing, TokenClock clock) {
         this.sealing = sealing;
         this.clock = clock;
         this.terms = new SessionTerms(

@@ -49,18 +49,18 @@ final class TokenVerifier implements TokenJudge {
     private final Set<String> algorithms;
     private final TokenRules rules;
     private final BoundedWork workers;
-    private final Clock clock;
+    private final TokenClock clock;
     private final int longest;
     private final TokenTable<SignedToken> verified;
     private final TokenTable<Refusal> refused = new TokenTable<>(REFUSALS_REMEMBERED);
 
     /** @param algorithms that may have signed tokens; empty: those that suit the keys */
-    TokenVerifier(Keys source, Set<String> algorithms, TokenRules rules, BoundedWork workers, Clock clock) {
+    TokenVerifier(Keys source, Set<String> algorithms, TokenRules rules, BoundedWork workers, TokenClock clock) {
         this(source, algorithms, rules, workers, clock, MAX_LENGTH, REMEMBERED);
     }
 
     /** For tokens received directly from the issuer, which may be long and are used once. */
-    static TokenVerifier ofIssuer(Keys source, TokenRules rules, BoundedWork workers, Clock clock) {
+    static TokenVerifier ofIssuer(Keys source, TokenRules rules, BoundedWork workers, TokenClock clock) {
         return new TokenVerifier(source, Set.of(), rules, workers, clock, MAX_OF_ISSUER_LENGTH, MIN_REMEMBERED);
     }
 
@@ -69,7 +69,7 @@ final class TokenVerifier implements TokenJudge {
             Set<String> algorithms,
             TokenRules rules,
             BoundedWork workers,
-            Clock clock,
+            TokenClock clock,
             int longest,
             int remembered) {
         this.longest = longest;

@@ -19,7 +19,7 @@ class KeySourceTest {
     private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
 
     private final AtomicLong seconds = new AtomicLong();
-    private final Clock clock = new Clock() {
+    private final TokenClock clock = new TokenClock() {
         @Override
         public long nanos() {
             return seconds.get() * 1_000_000_000;

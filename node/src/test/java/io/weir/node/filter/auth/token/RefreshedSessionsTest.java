@@ -54,7 +54,7 @@ class RefreshedSessionsTest {
     private TestGateway gateway(String session) {
         HttpCalls calls = new OutboundCalls();
         Secrets secrets = ref -> TestIssuer.SECRET.getBytes(StandardCharsets.UTF_8);
-        Clock clock = new Clock() {
+        TokenClock clock = new TokenClock() {
             @Override
             public long nanos() {
                 return System.nanoTime() + ahead.get() * 1_000_000_000;

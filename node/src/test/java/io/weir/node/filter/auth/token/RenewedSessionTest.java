@@ -54,7 +54,7 @@ final class RenewedSessionTest {
 
     private final AtomicLong seconds = new AtomicLong(1_000_000);
     private final IdentityProviders providers =
-            new IdentityProviders(NOBODY, SECRETS, Secret.of(1), Runnable::run, FakePorts.NO_ENDS, new Clock() {
+            new IdentityProviders(NOBODY, SECRETS, Secret.of(1), Runnable::run, FakePorts.NO_ENDS, new TokenClock() {
                 @Override
                 public long nanos() {
                     return seconds.get() * 1_000_000_000;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionsTest {
     private final AtomicLong seconds = new AtomicLong(1_000_000);
-    private final Clock clock = new Clock() {
+    private final TokenClock clock = new TokenClock() {
         @Override
         public long nanos() {
             return seconds.get() * 1_000_000_000;

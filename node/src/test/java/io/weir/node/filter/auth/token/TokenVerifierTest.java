@@ -41,7 +41,7 @@ class TokenVerifierTest {
 
     private final AtomicLong seconds = new AtomicLong(1_300_819_000);
     private final AtomicInteger worked = new AtomicInteger();
-    private final Clock clock = new Clock() {
+    private final TokenClock clock = new TokenClock() {
         @Override
         public long nanos() {
             return seconds.get() * 1_000_000_000;

@@ -1,8 +1,8 @@
 package io.weir.node.filter.auth.token;
 
 /** A source of monotonic and wall-clock time. */
-interface Clock {
-    Clock SYSTEM = new Clock() {
+interface TokenClock {
+    TokenClock SYSTEM = new TokenClock() {
         @Override
         public long nanos() {
             return System.nanoTime();
