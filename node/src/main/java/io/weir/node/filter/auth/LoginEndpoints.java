@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.OidcAuthenticator.LoginCookies;
 import io.weir.node.filter.auth.token.Logins;
-import io.weir.node.filter.auth.token.Logins.Ended;
+import io.weir.node.filter.auth.token.Logins.LoginResult;
 import io.weir.node.filter.auth.token.SessionToken;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.Filter.Outcome;
@@ -130,7 +130,7 @@ final class LoginEndpoints {
                                 + attributes(
                                         exchange,
                                         loginPath(),
-                                        isForHost() ? Logins.GOOD_FOR_SECONDS : Logins.REMEMBERED_SECONDS));
+                                        isForHost() ? Logins.LOGIN_TIMEOUT_SECONDS : Logins.REMEMBERED_SECONDS));
         return redirect(exchange, 302, start.location());
     }
 
@@ -184,27 +184,30 @@ final class LoginEndpoints {
             return in ? redirect(exchange, 302, base(exchange) + "/") : fail(exchange, "/");
         }
         exchange.response().addHeader("Set-Cookie", logins.cookie(state) + "=" + attributes(exchange, loginPath(), 0));
-        Logins.Return brought = new Logins.Return(state, parameter(head, "code"), parameter(head, "iss"));
+        Logins.CallbackParameters brought =
+                new Logins.CallbackParameters(state, parameter(head, "code"), parameter(head, "iss"));
         boolean waits = !logins.isReady()
                 && logins.await(exchange.loop(), () -> exchange.resume(end(exchange, brought, ticket)));
         return waits ? Outcome.WAIT : end(exchange, brought, ticket);
     }
 
-    private Outcome end(FilterContext exchange, Logins.Return brought, String ticket) {
-        Ended ended =
+    private Outcome end(FilterContext exchange, Logins.CallbackParameters brought, String ticket) {
+        LoginResult ended =
                 logins.end(brought, ticket, exchange.loop(), outcome -> exchange.resume(arrived(exchange, outcome)));
         return ended == null ? Outcome.WAIT : arrived(exchange, ended);
     }
 
-    private Outcome arrived(FilterContext exchange, Ended ended) {
-        if (ended instanceof Ended.In in) {
+    private Outcome arrived(FilterContext exchange, LoginResult ended) {
+        if (ended instanceof LoginResult.LoggedIn in) {
             setSession(exchange, in.cookie());
             return redirect(exchange, 302, base(exchange) + in.returnTo());
         }
-        if (ended instanceof Ended.Late late) {
+        if (ended instanceof LoginResult.Late late) {
             return begin(exchange, late.returnTo());
         }
-        return ended instanceof Ended.Failed failed ? fail(exchange, failed.returnTo()) : deny(exchange, UNAVAILABLE);
+        return ended instanceof LoginResult.Failed failed
+                ? fail(exchange, failed.returnTo())
+                : deny(exchange, UNAVAILABLE);
     }
 
     private Outcome fail(FilterContext exchange, String returnTo) {

@@ -106,12 +106,12 @@ final class OidcAuthenticator implements Authenticator {
     /** Cached until the configuration or the revocation list changes. */
     private Result concluded(SessionToken session) {
         long version = revocations.version();
-        Object concluded = session.concluded(this, version, NOTHING);
+        Object concluded = session.cachedResult(this, version, NOTHING);
         if (concluded instanceof Result known) {
             return known;
         }
         Result result = conclude(session);
-        session.conclude(this, version, result);
+        session.cacheResult(this, version, result);
         return result;
     }
 

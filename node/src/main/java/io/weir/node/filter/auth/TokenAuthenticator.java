@@ -49,7 +49,7 @@ final class TokenAuthenticator implements Authenticator {
         Revocations revocations = parts.ports().revocations();
         return new TokenAuthenticator(
                 new TokenLocation(jwt.from(), parts.stripping()),
-                parts.ports().providers().judge(jwt),
+                parts.ports().providers().validator(jwt),
                 new TokenIdentities(parts.consumers(), revocations, jwt.issuer(), jwt.mapping(), JWT),
                 revocations);
     }
@@ -60,7 +60,7 @@ final class TokenAuthenticator implements Authenticator {
         String issuer = policy.issuer().orElse("");
         return new TokenAuthenticator(
                 new TokenLocation(policy.from(), parts.stripping()),
-                parts.ports().providers().judge(policy),
+                parts.ports().providers().validator(policy),
                 new TokenIdentities(parts.consumers(), revocations, issuer, policy.mapping(), INTROSPECTION),
                 revocations);
     }
@@ -78,7 +78,7 @@ final class TokenAuthenticator implements Authenticator {
         }
         byte[] buffer = exchange.head().buffer();
         byte[] hash = Sha256.scratch(buffer, start, end);
-        VerifiedToken known = judge.known(hash);
+        VerifiedToken known = judge.cached(hash);
         if (known != null) {
             return result(known);
         }
@@ -101,7 +101,7 @@ final class TokenAuthenticator implements Authenticator {
         long range = location.find(exchange.head());
         byte[] buffer = exchange.head().buffer();
         if (range != TokenLocation.NONE
-                && judge.isMeant(Arrays.copyOfRange(buffer, (int) (range >>> 32), (int) range))) {
+                && judge.isIntendedRecipient(Arrays.copyOfRange(buffer, (int) (range >>> 32), (int) range))) {
             location.take(exchange);
         }
     }
@@ -134,7 +134,7 @@ final class TokenAuthenticator implements Authenticator {
     /** Cached until the configuration or the revocation list changes. */
     private Result result(VerifiedToken token) {
         long version = revocations.version();
-        Object concluded = token.concluded(this, version, NOTHING);
+        Object concluded = token.cachedResult(this, version, NOTHING);
         if (concluded instanceof Result known) {
             return known;
         }
@@ -142,7 +142,7 @@ final class TokenAuthenticator implements Authenticator {
         Result result = identity == null
                 ? Result.InvalidCredential.because(identities.denial(token.claims()))
                 : new Result.ValidCredential(identity.during(Tenure.ENDLESS.until(token.endMillis())));
-        token.conclude(this, version, result);
+        token.cacheResult(this, version, result);
         return result;
     }
 

@@ -7,10 +7,10 @@ import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
 import io.weir.node.decide.auth.FetchSchedule;
 import io.weir.node.decide.auth.TokenRules;
-import io.weir.node.filter.auth.token.KeySet.KeyTexts;
+import io.weir.node.filter.auth.token.KeySet.PublicKeyParser;
 import io.weir.node.filter.auth.token.KeySource.Fetched;
-import io.weir.node.filter.auth.token.KeySource.ProviderDocument;
-import io.weir.node.filter.auth.token.ProviderCalls.TrustTexts;
+import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
+import io.weir.node.filter.auth.token.ProviderCalls.TrustedCertificates;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.Revocations.SessionEnds;
@@ -58,7 +58,7 @@ public final class IdentityProviders implements ProviderCounters {
     private final Cache<Source, KeySource> sources =
             Caffeine.newBuilder().weakValues().build();
 
-    private final Cache<Credential, TokenJudge> judges =
+    private final Cache<Credential, TokenJudge> validators =
             Caffeine.newBuilder().weakValues().build();
 
     private final Cache<Credential.Oidc, Logins> logins =
@@ -107,10 +107,10 @@ public final class IdentityProviders implements ProviderCounters {
      *
      * @throws StagingException when a secret that is referred to cannot be read here
      */
-    public TokenJudge judge(Credential.Jwt jwt) {
+    public TokenJudge validator(Credential.Jwt jwt) {
         KeySource source = source(jwt.issuer(), jwt.keys());
         source.keys();
-        return judges.get(
+        return validators.get(
                 jwt, any -> new TokenVerifier(source, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock));
     }
 
@@ -119,10 +119,10 @@ public final class IdentityProviders implements ProviderCounters {
      *
      * @throws StagingException when a secret that is referred to cannot be read here
      */
-    public TokenJudge judge(Credential.Introspection introspection) {
+    public TokenJudge validator(Credential.Introspection introspection) {
         check(introspection.trust());
         check(introspection.clientSecret());
-        return judges.get(introspection, any -> new Introspector(introspection, providerCalls, clock, asked));
+        return validators.get(introspection, any -> new Introspector(introspection, providerCalls, clock, asked));
     }
 
     /**
@@ -183,7 +183,7 @@ public final class IdentityProviders implements ProviderCounters {
         }
         if (keys instanceof TokenKeys.Discovered discovered) {
             check(discovered.trust());
-            URI document = discovered.document().orElseGet(() -> usualPlace(of.issuer));
+            URI document = discovered.document().orElseGet(() -> wellKnownUri(of.issuer));
             return source(of.issuer, () -> fetches.discovered(of.issuer, document, discovered.trust()));
         }
         try {
@@ -199,14 +199,14 @@ public final class IdentityProviders implements ProviderCounters {
     }
 
     /** OpenID Connect Discovery §4.1. */
-    private static URI usualPlace(String issuer) {
+    private static URI wellKnownUri(String issuer) {
         String base = issuer.endsWith("/") ? issuer.substring(0, issuer.length() - 1) : issuer;
         return URI.create(base + "/.well-known/openid-configuration");
     }
 
     /** Rejects the revision now rather than each token later. */
     private void check(Optional<SecretRef> trust) {
-        trust.ifPresent(ref -> TrustTexts.read(ref, secrets));
+        trust.ifPresent(ref -> TrustedCertificates.read(ref, secrets));
     }
 
     /** Fetches an issuer's keys from the configured location. Thread-safe. */
@@ -227,7 +227,8 @@ public final class IdentityProviders implements ProviderCounters {
         CompletionStage<Fetched> published(URI uri, Optional<SecretRef> trust) {
             return calls.get(uri, trust).thenApply(reply -> {
                 try {
-                    return new Fetched(KeyTexts.read(reply.body()), Freshness.of(reply, FetchSchedule.USUAL_FRESH));
+                    return new Fetched(
+                            PublicKeyParser.read(reply.body()), KeyFreshness.of(reply, FetchSchedule.USUAL_FRESH));
                 } catch (IOException e) {
                     throw new CompletionException(new IOException(uri + ": " + e.getMessage(), e));
                 }
@@ -240,10 +241,10 @@ public final class IdentityProviders implements ProviderCounters {
                     .thenApply(fetched -> new Fetched(fetched.keys(), fetched.freshFor(), Optional.of(provider))));
         }
 
-        CompletionStage<ProviderDocument> provider(String issuer, URI document, Optional<SecretRef> trust) {
+        CompletionStage<ProviderMetadata> provider(String issuer, URI document, Optional<SecretRef> trust) {
             return calls.get(document, trust).thenApply(reply -> {
                 try {
-                    return ProviderDocument.read(reply.body(), issuer);
+                    return ProviderMetadata.read(reply.body(), issuer);
                 } catch (IOException e) {
                     throw new CompletionException(new IOException(document + ": " + e.getMessage(), e));
                 }
@@ -268,7 +269,8 @@ public final class IdentityProviders implements ProviderCounters {
             SecretRef ref = where instanceof TokenKeys.Kept kept ? kept.text() : ((TokenKeys.Shared) where).secret();
             byte[] text = secrets.read(ref);
             try {
-                return new Fetched(where instanceof TokenKeys.Kept ? KeyTexts.read(text) : shared(text), FILES_FRESH);
+                return new Fetched(
+                        where instanceof TokenKeys.Kept ? PublicKeyParser.read(text) : shared(text), FILES_FRESH);
             } catch (IOException e) {
                 throw new IOException(ref + ": " + e.getMessage(), e);
             }
@@ -302,11 +304,11 @@ public final class IdentityProviders implements ProviderCounters {
     }
 
     /** The freshness lifetime of a response (RFC 9111 §5.2.2.1, {@code max-age}). */
-    private static final class Freshness {
+    private static final class KeyFreshness {
         private static final String MAX_AGE = "max-age=";
         private static final int MAX_DIGITS = 9;
 
-        private Freshness() {}
+        private KeyFreshness() {}
 
         static Duration of(HttpCalls.Reply reply, Duration usual) {
             for (String value : reply.fields().getOrDefault("cache-control", List.of())) {

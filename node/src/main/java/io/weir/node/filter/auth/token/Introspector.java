@@ -31,7 +31,7 @@ final class Introspector implements TokenJudge {
     private static final int REMEMBERED = 16 * 1024;
     private static final int REFUSALS_REMEMBERED = 4 * 1024;
     /** Limit on concurrent calls. */
-    private static final int MAX_ASKED = 1_000;
+    private static final int MAX_CONCURRENT_CALLS = 1_000;
 
     private static final long QUIET_NANOS = 10_000_000_000L;
 
@@ -54,8 +54,8 @@ final class Introspector implements TokenJudge {
     private final long cacheSeconds;
     private final TokenTable<VerifiedToken> active = new TokenTable<>(REMEMBERED);
     private final TokenTable<Refusal> inactive = new TokenTable<>(REFUSALS_REMEMBERED);
-    private final Map<ByteBuffer, List<Consumer<Outcome>>> asked = new ConcurrentHashMap<>();
-    private final AtomicInteger asking = new AtomicInteger();
+    private final Map<ByteBuffer, List<Consumer<Outcome>>> pending = new ConcurrentHashMap<>();
+    private final AtomicInteger activeCalls = new AtomicInteger();
     private volatile long quietUntil;
 
     Introspector(Credential.Introspection policy, ProviderCalls calls, TokenClock clock, FetchCounters counters) {
@@ -69,9 +69,9 @@ final class Introspector implements TokenJudge {
     }
 
     @Override
-    public @Nullable VerifiedToken known(byte[] hash) {
+    public @Nullable VerifiedToken cached(byte[] hash) {
         VerifiedToken token = active.find(hash);
-        return token != null && token.holdsAt(clock.seconds()) ? token : null;
+        return token != null && token.isValidAt(clock.seconds()) ? token : null;
     }
 
     @Override
@@ -84,8 +84,8 @@ final class Introspector implements TokenJudge {
             return refusal.outcome;
         }
         boolean[] first = new boolean[1];
-        boolean room = asking.get() < MAX_ASKED;
-        List<Consumer<Outcome>> joined = asked.compute(ByteBuffer.wrap(hash), (same, waiting) -> {
+        boolean room = activeCalls.get() < MAX_CONCURRENT_CALLS;
+        List<Consumer<Outcome>> joined = pending.compute(ByteBuffer.wrap(hash), (same, waiting) -> {
             first[0] = waiting == null;
             List<Consumer<Outcome>> those = waiting == null && room ? new ArrayList<>(1) : waiting;
             if (those != null) {
@@ -97,13 +97,13 @@ final class Introspector implements TokenJudge {
             return Outcome.UNKNOWN;
         }
         if (first[0]) {
-            ask(hash, token);
+            introspect(hash, token);
         }
         return null;
     }
 
-    private void ask(byte[] hash, byte[] token) {
-        asking.incrementAndGet();
+    private void introspect(byte[] hash, byte[] token) {
+        activeCalls.incrementAndGet();
         try {
             calls.post(
                             policy.endpoint(),
@@ -115,26 +115,26 @@ final class Introspector implements TokenJudge {
                             new ProviderCalls.Client(policy.clientId(), policy.clientSecret()),
                             policy.trust(),
                             policy.timeout())
-                    .whenComplete((reply, failure) -> answered(hash, reply, failure));
+                    .whenComplete((reply, failure) -> onResponse(hash, reply, failure));
         } catch (RuntimeException e) {
-            answered(hash, null, e);
+            onResponse(hash, null, e);
         }
     }
 
-    private void answered(byte[] hash, HttpCalls.@Nullable Reply reply, @Nullable Throwable failure) {
+    private void onResponse(byte[] hash, HttpCalls.@Nullable Reply reply, @Nullable Throwable failure) {
         Outcome outcome = reply == null ? Outcome.UNKNOWN : outcome(hash, reply.body());
-        asking.decrementAndGet();
+        activeCalls.decrementAndGet();
         counters.count(!(outcome instanceof Outcome.Unknown));
         if (outcome instanceof Outcome.Unknown) {
-            complain(failure == null ? "the introspection response is invalid" : KeySource.reason(failure));
+            logFailure(failure == null ? "the introspection response is invalid" : KeySource.reason(failure));
         }
-        List<Consumer<Outcome>> waiting = asked.remove(ByteBuffer.wrap(hash));
+        List<Consumer<Outcome>> waiting = pending.remove(ByteBuffer.wrap(hash));
         if (waiting != null) {
             waiting.forEach(one -> one.accept(outcome));
         }
     }
 
-    private void complain(String reason) {
+    private void logFailure(String reason) {
         long now = clock.nanos();
         if (now - quietUntil >= 0) {
             quietUntil = now + QUIET_NANOS;
@@ -148,7 +148,7 @@ final class Introspector implements TokenJudge {
             return Outcome.UNKNOWN;
         }
         long now = clock.seconds();
-        DenialReason flaw = isActive ? flaw(claims, now) : DenialReason.TOKEN_INACTIVE;
+        DenialReason flaw = isActive ? denialReason(claims, now) : DenialReason.TOKEN_INACTIVE;
         if (flaw != null) {
             Outcome.Bad outcome = new Outcome.Bad(flaw);
             inactive.put(new Refusal(hash, now + cacheSeconds, outcome), now);
@@ -176,7 +176,7 @@ final class Introspector implements TokenJudge {
     }
 
     /** The reason to reject an active token (not meant for this gateway, or expired), or null. */
-    private @Nullable DenialReason flaw(Map<String, Object> claims, long now) {
+    private @Nullable DenialReason denialReason(Map<String, Object> claims, long now) {
         boolean foreign = policy.issuer().isPresent()
                 && claims.containsKey("iss")
                 && !policy.issuer().get().equals(claims.get("iss"));
@@ -194,7 +194,7 @@ final class Introspector implements TokenJudge {
         return now < good.fromSeconds() ? DenialReason.TOKEN_NOT_YET_VALID : DenialReason.TOKEN_EXPIRED;
     }
 
-    /** The validity period of a token that passed {@link #flaw}. */
+    /** The validity period of a token that passed {@link #denialReason}. */
     private TokenVerdict.Valid times(Map<String, Object> claims, long now) {
         TokenVerdict.Valid good = (TokenVerdict.Valid) rules.validate("", ending(claims, now));
         return new TokenVerdict.Valid(good.fromSeconds(), Math.min(good.untilSeconds(), now + cacheSeconds));

@@ -54,7 +54,7 @@ public final class IssuedRoles implements AdminIssuer {
         RoleClaims claims = new RoleClaims(
                 oidc.roleClaim(),
                 List.of(Set.copyOf(roles.admins()), Set.copyOf(roles.operators()), Set.copyOf(roles.viewers())));
-        return new IssuedRoles(providers.judge(credential(oidc)), claims, oidc.nameClaim(), revocations, executor);
+        return new IssuedRoles(providers.validator(credential(oidc)), claims, oidc.nameClaim(), revocations, executor);
     }
 
     private static Credential.Jwt credential(NodeSettings.AdminOidc oidc) {
@@ -81,7 +81,7 @@ public final class IssuedRoles implements AdminIssuer {
     public CompletionStage<Answer> holder(String token) {
         byte[] bytes = token.getBytes(StandardCharsets.UTF_8);
         byte[] hash = Sha256.of(bytes);
-        VerifiedToken known = judge.known(hash);
+        VerifiedToken known = judge.cached(hash);
         if (known != null) {
             return CompletableFuture.completedFuture(holder(known));
         }

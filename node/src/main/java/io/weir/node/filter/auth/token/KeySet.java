@@ -60,10 +60,10 @@ record KeySet(List<VerifyingKey> keys) {
     }
 
     /** Reads public keys: a JWK set (RFC 7517 §5), or PEM with public keys or certificates. */
-    static final class KeyTexts {
+    static final class PublicKeyParser {
         private static final int MAX_KEYS = 100;
 
-        private KeyTexts() {}
+        private PublicKeyParser() {}
 
         /** @throws IOException if the format is unknown or no key is usable; the message never contains the text */
         static KeySet read(byte[] text) throws IOException {

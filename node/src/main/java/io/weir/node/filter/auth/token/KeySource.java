@@ -32,7 +32,7 @@ final class KeySource implements Keys {
      * @param freshFor the lifetime given by the publisher
      * @param provider the discovery document, if used
      */
-    record Fetched(KeySet keys, Duration freshFor, Optional<ProviderDocument> provider) {
+    record Fetched(KeySet keys, Duration freshFor, Optional<ProviderMetadata> provider) {
         Fetched(KeySet keys, Duration freshFor) {
             this(keys, freshFor, Optional.empty());
         }
@@ -46,12 +46,12 @@ final class KeySource implements Keys {
 
     private volatile @Nullable KeySet keys;
     private volatile long fetchedSeconds = Long.MIN_VALUE;
-    private volatile Optional<ProviderDocument> provider = Optional.empty();
+    private volatile Optional<ProviderMetadata> provider = Optional.empty();
     /** Nothing is due before this time, in monotonic nanoseconds. */
     private volatile long quietUntil;
 
     private FetchSchedule schedule = FetchSchedule.START;
-    private boolean underWay;
+    private boolean fetching;
 
     /**
      * @param name for logs; must not contain secrets
@@ -80,20 +80,20 @@ final class KeySource implements Keys {
     public @Nullable KeySet keys() {
         long now = clock.nanos();
         if (now - quietUntil >= 0) {
-            look(now);
+            refreshIfDue(now);
         }
         return keys;
     }
 
-    private void look(long now) {
+    private void refreshIfDue(long now) {
         boolean begin;
         synchronized (this) {
             if (!schedule.isUsable(now)) {
                 keys = null;
             }
             quietUntil = now + Duration.ofSeconds(1).toNanos();
-            begin = !underWay && schedule.isDue(now);
-            underWay |= begin;
+            begin = !fetching && schedule.isDue(now);
+            fetching |= begin;
         }
         if (begin) {
             begin(now);
@@ -101,7 +101,7 @@ final class KeySource implements Keys {
     }
 
     /** The discovery document from the last fetch. */
-    Optional<ProviderDocument> provider() {
+    Optional<ProviderMetadata> provider() {
         return provider;
     }
 
@@ -117,7 +117,7 @@ final class KeySource implements Keys {
 
     /** Bounded by {@link FetchSchedule#maySearch}. */
     @Override
-    public boolean search(Executor loop, Runnable then) {
+    public boolean refetch(Executor loop, Runnable then) {
         return await(loop, then, true);
     }
 
@@ -130,12 +130,12 @@ final class KeySource implements Keys {
                 loop.execute(then);
                 return true;
             }
-            begin = !underWay && (schedule.isDue(now) || (searching && schedule.maySearch(now)));
-            if ((!underWay && !begin) || waiting.size() >= MAX_WAITING) {
+            begin = !fetching && (schedule.isDue(now) || (searching && schedule.maySearch(now)));
+            if ((!fetching && !begin) || waiting.size() >= MAX_WAITING) {
                 return false;
             }
             schedule = searching && begin ? schedule.search(now) : schedule;
-            underWay = true;
+            fetching = true;
             waiting.add(() -> loop.execute(then));
         }
         if (begin) {
@@ -163,7 +163,7 @@ final class KeySource implements Keys {
             } else {
                 schedule = schedule.failed(began);
             }
-            underWay = false;
+            fetching = false;
             told = new ArrayList<>(waiting);
             waiting.clear();
         }
@@ -190,7 +190,7 @@ final class KeySource implements Keys {
      *
      * @param keys the JWKS URL
      */
-    record ProviderDocument(
+    record ProviderMetadata(
             URI keys,
             Optional<URI> authorization,
             Optional<URI> token,
@@ -200,7 +200,7 @@ final class KeySource implements Keys {
         private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 
         /** @throws IOException if it is invalid or names another issuer (§4.3) */
-        static ProviderDocument read(byte[] text, String issuer) throws IOException {
+        static ProviderMetadata read(byte[] text, String issuer) throws IOException {
             Map<String, Object> document = StrictJson.object(text);
             if (document == null) {
                 throw new IOException("it is not a JSON object");
@@ -208,7 +208,7 @@ final class KeySource implements Keys {
             if (!issuer.equals(document.get("issuer"))) {
                 throw new IOException("it does not belong to the issuer " + issuer);
             }
-            return new ProviderDocument(
+            return new ProviderMetadata(
                     uri(document, "jwks_uri").orElseThrow(() -> new IOException("it has no usable jwks_uri")),
                     uri(document, "authorization_endpoint"),
                     uri(document, "token_endpoint"),

@@ -23,5 +23,5 @@ interface Keys {
     }
 
     /** Refetches to find an unknown key. Rate-limited to protect the issuer. */
-    boolean search(Executor loop, Runnable then);
+    boolean refetch(Executor loop, Runnable then);
 }

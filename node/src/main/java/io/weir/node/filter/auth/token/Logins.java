@@ -2,9 +2,9 @@ package io.weir.node.filter.auth.token;
 
 import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
-import io.weir.node.filter.auth.token.KeySource.ProviderDocument;
+import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.LoginTicket.LoginStates;
-import io.weir.node.filter.auth.token.SessionRefresh.Refreshed;
+import io.weir.node.filter.auth.token.SessionRefresh.RefreshResult;
 import io.weir.node.state.Replays;
 import io.weir.node.state.Revocations.SessionEnds;
 import io.weir.node.state.Sealing;
@@ -35,7 +35,7 @@ public final class Logins {
     private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
     private static final int MAX_AT_ONCE = 1_000;
     /** How long a browser may take for a login. */
-    public static final int GOOD_FOR_SECONDS = 600;
+    public static final int LOGIN_TIMEOUT_SECONDS = 600;
     /** How long the browser keeps the return URL; longer than the login is valid. */
     public static final int REMEMBERED_SECONDS = 3_600;
 
@@ -49,7 +49,7 @@ public final class Logins {
     }
 
     /** The parameters of the callback. */
-    public record Return(String state, String code, String issuer) {
+    public record CallbackParameters(String state, String code, String issuer) {
         /** Omits the code. */
         @Override
         public String toString() {
@@ -58,12 +58,12 @@ public final class Logins {
     }
 
     /** The result of a login. */
-    public sealed interface Ended {
+    public sealed interface LoginResult {
         /**
          * @param cookie the session's value
          * @param returnTo path and query on this host
          */
-        record In(String cookie, String returnTo) implements Ended {
+        record LoggedIn(String cookie, String returnTo) implements LoginResult {
             /** Omits the cookie. */
             @Override
             public String toString() {
@@ -76,13 +76,13 @@ public final class Logins {
          *
          * @param returnTo the original page, if known
          */
-        record Failed(String returnTo) implements Ended {}
+        record Failed(String returnTo) implements LoginResult {}
 
         /** The login expired and may be restarted. */
-        record Late(String returnTo) implements Ended {}
+        record Late(String returnTo) implements LoginResult {}
 
         /** The issuer is unavailable. */
-        record Unknown() implements Ended {}
+        record Unknown() implements LoginResult {}
 
         Unknown UNKNOWN = new Unknown();
     }
@@ -134,14 +134,14 @@ public final class Logins {
         refresh.refresh(session, replays, loop, refreshed -> then.accept(cookieAfter(session, refreshed)));
     }
 
-    private @Nullable String cookieAfter(SessionToken session, Refreshed refreshed) {
-        if (refreshed instanceof Refreshed.Anew anew) {
+    private @Nullable String cookieAfter(SessionToken session, RefreshResult refreshed) {
+        if (refreshed instanceof RefreshResult.SessionRenewed anew) {
             return anew.value();
         }
-        if (refreshed instanceof Refreshed.Over) {
+        if (refreshed instanceof RefreshResult.SessionEnded) {
             return "";
         }
-        return refreshed instanceof Refreshed.Unknown ? sessions.renewed(session) : null;
+        return refreshed instanceof RefreshResult.Unknown ? sessions.renewed(session) : null;
     }
 
     /**
@@ -179,7 +179,7 @@ public final class Logins {
 
     /** Whether the token endpoint has been discovered. */
     public boolean isReady() {
-        return provider().flatMap(ProviderDocument::token).isPresent();
+        return provider().flatMap(ProviderMetadata::token).isPresent();
     }
 
     /** Waits for discovery; see {@link KeySource#await}. */
@@ -187,7 +187,7 @@ public final class Logins {
         return source.await(loop, then);
     }
 
-    private Optional<ProviderDocument> provider() {
+    private Optional<ProviderMetadata> provider() {
         return source.keys() == null ? Optional.empty() : source.provider();
     }
 
@@ -198,7 +198,7 @@ public final class Logins {
      * @param returnTo the path and query to return to on this host
      */
     public @Nullable Start start(String base, String returnTo) {
-        Optional<URI> endpoint = provider().flatMap(ProviderDocument::authorization);
+        Optional<URI> endpoint = provider().flatMap(ProviderMetadata::authorization);
         if (endpoint.isEmpty()) {
             return null;
         }
@@ -275,19 +275,20 @@ public final class Logins {
      * @param cookie the value of the cookie named by {@link #cookie}
      * @param then runs once on {@code loop} if this returns null
      */
-    public @Nullable Ended end(Return brought, String cookie, Executor loop, Consumer<Ended> then) {
+    public @Nullable LoginResult end(
+            CallbackParameters brought, String cookie, Executor loop, Consumer<LoginResult> then) {
         LoginTicket ticket = LoginTicket.open(sealing, name(brought.state), brought.state, cookie);
         boolean issuers = brought.issuer.isEmpty() || brought.issuer.equals(policy.issuer());
         if (ticket == null || !issuers || brought.code.isEmpty()) {
-            return new Ended.Failed(ticket == null ? "/" : ticket.returnTo());
+            return new LoginResult.Failed(ticket == null ? "/" : ticket.returnTo());
         }
         if (ticket.isLate(clock.seconds())) {
-            return new Ended.Late(ticket.returnTo());
+            return new LoginResult.Late(ticket.returnTo());
         }
-        Optional<URI> endpoint = provider().flatMap(ProviderDocument::token);
+        Optional<URI> endpoint = provider().flatMap(ProviderMetadata::token);
         if (endpoint.isEmpty() || ending.incrementAndGet() > MAX_AT_ONCE) {
             endpoint.ifPresent(any -> ending.decrementAndGet());
-            return Ended.UNKNOWN;
+            return LoginResult.UNKNOWN;
         }
         try {
             redemption.begin(endpoint.get(), brought.code, ticket, loop, ended -> {
@@ -297,14 +298,14 @@ public final class Logins {
             return null;
         } catch (RejectedExecutionException full) {
             ending.decrementAndGet();
-            return Ended.UNKNOWN;
+            return LoginResult.UNKNOWN;
         }
     }
 
     /** The redirect after logout: the issuer's end-session endpoint, if it has one. */
     public String afterLogout(String base) {
         return provider()
-                .flatMap(ProviderDocument::endSession)
+                .flatMap(ProviderMetadata::endSession)
                 .map(endpoint ->
                         with(endpoint, Map.of("client_id", policy.clientId(), "post_logout_redirect_uri", base + "/")))
                 .orElse(base + "/");

@@ -61,7 +61,7 @@ final class ProviderCalls {
     CompletionStage<HttpCalls.Reply> get(URI uri, Optional<SecretRef> trust) {
         return trusted(trust)
                 .thenCompose(those -> calls.send(HttpCalls.Call.get(uri, TIMEOUT, MAX_BYTES, those)))
-                .thenApply(reply -> good(uri, reply));
+                .thenApply(reply -> requireOk(uri, reply));
     }
 
     /** Posts a form, as {@code client} (RFC 6749 §2.3.1, HTTP Basic). */
@@ -76,10 +76,10 @@ final class ProviderCalls {
                     return new HttpCalls.Call("POST", uri, fields, body(form), timeout, MAX_BYTES, those);
                 })
                 .thenCompose(calls::send)
-                .thenApply(reply -> good(uri, reply));
+                .thenApply(reply -> requireOk(uri, reply));
     }
 
-    private static HttpCalls.Reply good(URI uri, HttpCalls.Reply reply) {
+    private static HttpCalls.Reply requireOk(URI uri, HttpCalls.Reply reply) {
         if (reply.status() != 200) {
             throw new CompletionException(new BadStatus(uri, reply.status()));
         }
@@ -98,7 +98,7 @@ final class ProviderCalls {
     }
 
     /** Whether the provider rejected the request (RFC 6749 §5.2), as opposed to being unavailable. */
-    static boolean isRefusal(Throwable failure) {
+    static boolean isRejection(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof BadStatus bad && bad.status == 400;
     }
@@ -106,7 +106,7 @@ final class ProviderCalls {
     private CompletionStage<List<X509Certificate>> trusted(Optional<SecretRef> trust) {
         return trust.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : CompletableFuture.supplyAsync(() -> TrustTexts.read(trust.get(), secrets), workers);
+                : CompletableFuture.supplyAsync(() -> TrustedCertificates.read(trust.get(), secrets), workers);
     }
 
     private CompletionStage<String> secret(SecretRef ref) {
@@ -138,8 +138,8 @@ final class ProviderCalls {
     }
 
     /** Reads trusted CA certificates. */
-    static final class TrustTexts {
-        private TrustTexts() {}
+    static final class TrustedCertificates {
+        private TrustedCertificates() {}
 
         /** @throws StagingException when there are none */
         static List<X509Certificate> read(SecretRef ref, Secrets secrets) {

@@ -1,8 +1,8 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
-import io.weir.node.filter.auth.token.Logins.Ended;
-import io.weir.node.filter.auth.token.Sessions.KeptClaims;
+import io.weir.node.filter.auth.token.Logins.LoginResult;
+import io.weir.node.filter.auth.token.Sessions.SessionClaims;
 import io.weir.node.filter.auth.token.TokenJudge.Outcome;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.support.Claims;
@@ -40,7 +40,7 @@ final class Redemption {
     }
 
     /** {@code then} is run on {@code loop}, once. */
-    void begin(URI endpoint, String code, LoginTicket ticket, Executor loop, Consumer<Ended> then) {
+    void begin(URI endpoint, String code, LoginTicket ticket, Executor loop, Consumer<LoginResult> then) {
         Map<String, String> form = Map.of(
                 "grant_type",
                 "authorization_code",
@@ -64,17 +64,17 @@ final class Redemption {
             @Nullable Throwable failure,
             LoginTicket ticket,
             Executor loop,
-            Consumer<Ended> then) {
+            Consumer<LoginResult> then) {
         Map<String, Object> answer = reply == null ? null : StrictJson.object(reply.body());
         if (answer == null || !(answer.get("id_token") instanceof String idToken)) {
-            boolean refused = failure != null && ProviderCalls.isRefusal(failure);
+            boolean refused = failure != null && ProviderCalls.isRejection(failure);
             if (!refused) {
                 LOG.warn(
                         "{} does not support logout: {}",
                         policy.issuer(),
                         failure == null ? "no ID token" : KeySource.reason(failure));
             }
-            then.accept(refused ? new Ended.Failed(ticket.returnTo()) : Ended.UNKNOWN);
+            then.accept(refused ? new LoginResult.Failed(ticket.returnTo()) : LoginResult.UNKNOWN);
             return;
         }
         byte[] token = idToken.getBytes(StandardCharsets.ISO_8859_1);
@@ -87,15 +87,15 @@ final class Redemption {
         }
     }
 
-    private Ended ended(Outcome outcome, String scope, String refreshToken, LoginTicket ticket) {
+    private LoginResult ended(Outcome outcome, String scope, String refreshToken, LoginTicket ticket) {
         if (!(outcome instanceof Outcome.Good good)) {
-            return outcome instanceof Outcome.Unknown ? Ended.UNKNOWN : new Ended.Failed(ticket.returnTo());
+            return outcome instanceof Outcome.Unknown ? LoginResult.UNKNOWN : new LoginResult.Failed(ticket.returnTo());
         }
         Map<String, Object> claims = good.token().claims();
         Object party = claims.getOrDefault("azp", policy.clientId());
         boolean several = claims.get("aud") instanceof List<?> list && list.size() > 1 && !claims.containsKey("azp");
         if (!ticket.nonce().equals(claims.get("nonce")) || !policy.clientId().equals(party) || several) {
-            return new Ended.Failed(ticket.returnTo());
+            return new LoginResult.Failed(ticket.returnTo());
         }
         if (refreshToken.isEmpty() && policy.session().refresh().isPresent() && !warned) {
             warned = true;
@@ -103,11 +103,11 @@ final class Redemption {
                     "{} issues no refresh token, so sessions end after session.refresh: request the scope offline_access",
                     policy.issuer());
         }
-        String cookie = sessions.begin(KeptClaims.of(policy, claims, scope), refreshToken);
+        String cookie = sessions.begin(SessionClaims.of(policy, claims, scope), refreshToken);
         if (cookie == null) {
             LOG.warn("a login at {} does not fit into its cookies: keep fewer claims", policy.issuer());
-            return new Ended.Failed(ticket.returnTo());
+            return new LoginResult.Failed(ticket.returnTo());
         }
-        return new Ended.In(cookie, ticket.returnTo());
+        return new LoginResult.LoggedIn(cookie, ticket.returnTo());
     }
 }

@@ -3,9 +3,9 @@ package io.weir.node.filter.auth.token;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Credential;
-import io.weir.node.filter.auth.token.KeySource.ProviderDocument;
-import io.weir.node.filter.auth.token.Sessions.KeptClaims;
+import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
+import io.weir.node.filter.auth.token.Sessions.SessionClaims;
 import io.weir.node.filter.auth.token.TokenJudge.Outcome;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Replays;
@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * token is reused, so only one request per cookie refreshes, across all nodes. Thread-safe, never blocks.
  */
 final class SessionRefresh {
-    sealed interface Refreshed {
+    sealed interface RefreshResult {
         /** @param value of the session's cookie */
-        record Anew(String value) implements Refreshed {
+        record SessionRenewed(String value) implements RefreshResult {
             /** Omits the cookie. */
             @Override
             public String toString() {
@@ -47,15 +47,15 @@ final class SessionRefresh {
         }
 
         /** The issuer has ended it. */
-        record Over() implements Refreshed {}
+        record SessionEnded() implements RefreshResult {}
 
         /** The issuer is unavailable. */
-        record Unknown() implements Refreshed {}
+        record Unknown() implements RefreshResult {}
 
         /** Another node is refreshing and may already have consumed the refresh token. */
-        record Elsewhere() implements Refreshed {}
+        record Elsewhere() implements RefreshResult {}
 
-        Over OVER = new Over();
+        SessionEnded OVER = new SessionEnded();
         Unknown UNKNOWN = new Unknown();
         Elsewhere ELSEWHERE = new Elsewhere();
     }
@@ -73,10 +73,10 @@ final class SessionRefresh {
     private final TokenVerifier idTokens;
     private final ProviderCalls calls;
     private final Sessions sessions;
-    private final Supplier<Optional<ProviderDocument>> provider;
+    private final Supplier<Optional<ProviderMetadata>> provider;
     private final Consumer<SessionToken> ended;
     private final TokenClock clock;
-    private final Cache<String, CompletableFuture<Refreshed>> lately = Caffeine.newBuilder()
+    private final Cache<String, CompletableFuture<RefreshResult>> recent = Caffeine.newBuilder()
             .maximumSize(MAX_REMEMBERED)
             .expireAfterWrite(Duration.ofSeconds(REMEMBERED_SECONDS))
             .build();
@@ -89,7 +89,7 @@ final class SessionRefresh {
             TokenVerifier idTokens,
             ProviderCalls calls,
             Sessions sessions,
-            Supplier<Optional<ProviderDocument>> provider,
+            Supplier<Optional<ProviderMetadata>> provider,
             Consumer<SessionToken> ended,
             TokenClock clock) {
         this.policy = policy;
@@ -103,19 +103,19 @@ final class SessionRefresh {
     }
 
     /** {@code then} is run on {@code loop}, once, never within this call. */
-    void refresh(SessionToken session, Replays replays, Executor loop, Consumer<Refreshed> then) {
+    void refresh(SessionToken session, Replays replays, Executor loop, Consumer<RefreshResult> then) {
         String generation = session.id() + " " + session.checked();
-        CompletableFuture<Refreshed> mine = new CompletableFuture<>();
-        CompletableFuture<Refreshed> others = lately.asMap().putIfAbsent(generation, mine);
+        CompletableFuture<RefreshResult> mine = new CompletableFuture<>();
+        CompletableFuture<RefreshResult> others = recent.asMap().putIfAbsent(generation, mine);
         (others == null ? mine : others)
                 .whenCompleteAsync(
-                        (result, failure) -> then.accept(failure == null ? result : Refreshed.UNKNOWN), loop);
+                        (result, failure) -> then.accept(failure == null ? result : RefreshResult.UNKNOWN), loop);
         if (others == null) {
             replays.show(mark(generation), loop, seen -> {
                 if (seen == Seen.FIRST && clock.nanos() - quietUntil >= 0) {
                     ask(session, loop, mine);
                 } else {
-                    mine.complete(seen == Seen.AGAIN ? Refreshed.ELSEWHERE : Refreshed.UNKNOWN);
+                    mine.complete(seen == Seen.AGAIN ? RefreshResult.ELSEWHERE : RefreshResult.UNKNOWN);
                 }
             });
         }
@@ -129,10 +129,10 @@ final class SessionRefresh {
         return new Replays.Mark(hash.getLong(), hash.getLong(), now, 0, now + 2 * REMEMBERED_SECONDS);
     }
 
-    private void ask(SessionToken session, Executor loop, CompletableFuture<Refreshed> then) {
-        Optional<URI> endpoint = provider.get().flatMap(ProviderDocument::token);
+    private void ask(SessionToken session, Executor loop, CompletableFuture<RefreshResult> then) {
+        Optional<URI> endpoint = provider.get().flatMap(ProviderMetadata::token);
         if (endpoint.isEmpty()) {
-            then.complete(Refreshed.UNKNOWN);
+            then.complete(RefreshResult.UNKNOWN);
             return;
         }
         calls.post(
@@ -143,24 +143,24 @@ final class SessionRefresh {
                         TIMEOUT)
                 .thenCompose(reply -> refreshed(session, reply, loop))
                 .whenComplete((result, failure) -> {
-                    Refreshed refreshed = failure == null ? result : failed(failure);
-                    if (refreshed instanceof Refreshed.Over) {
+                    RefreshResult refreshed = failure == null ? result : failed(failure);
+                    if (refreshed instanceof RefreshResult.SessionEnded) {
                         ended.accept(session);
                     }
                     then.complete(refreshed);
                 });
     }
 
-    private Refreshed failed(Throwable failure) {
-        if (ProviderCalls.isRefusal(failure)) {
-            return Refreshed.OVER;
+    private RefreshResult failed(Throwable failure) {
+        if (ProviderCalls.isRejection(failure)) {
+            return RefreshResult.OVER;
         }
         quietUntil = clock.nanos() + QUIET.toNanos();
         LOG.warn("{} does not refresh sessions: {}", policy.issuer(), KeySource.reason(failure));
-        return Refreshed.UNKNOWN;
+        return RefreshResult.UNKNOWN;
     }
 
-    private CompletionStage<Refreshed> refreshed(SessionToken session, HttpCalls.Reply reply, Executor loop) {
+    private CompletionStage<RefreshResult> refreshed(SessionToken session, HttpCalls.Reply reply, Executor loop) {
         Map<String, Object> answer = StrictJson.object(reply.body());
         if (answer == null) {
             return CompletableFuture.failedFuture(new IOException("the token response is invalid"));
@@ -169,31 +169,31 @@ final class SessionRefresh {
         String token = next.isEmpty() ? session.refreshToken() : next;
         return claims(answer, loop).thenApply(claims -> {
             if (claims == null) {
-                return anew(session, session.claims(), token);
+                return renewed(session, session.claims(), token);
             }
             if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
-                return Refreshed.OVER; // OpenID Connect Core §5.3.2, §12.2
+                return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
             }
-            Map<String, Object> kept = new HashMap<>(KeptClaims.of(policy, claims, Claims.text(answer, "scope")));
+            Map<String, Object> kept = new HashMap<>(SessionClaims.of(policy, claims, Claims.text(answer, "scope")));
             Object id = session.claims().get(ProviderSessions.ID);
             if (id != null) {
                 kept.putIfAbsent(ProviderSessions.ID, id);
             }
-            return anew(session, kept, token);
+            return renewed(session, kept, token);
         });
     }
 
-    private Refreshed anew(SessionToken session, Map<String, Object> claims, String token) {
+    private RefreshResult renewed(SessionToken session, Map<String, Object> claims, String token) {
         String value = sessions.refreshed(session, claims, token);
         if (value == null) {
             LOG.warn("a session at {} does not fit into its cookies any more: keep fewer claims", policy.issuer());
         }
-        return value == null ? Refreshed.OVER : new Refreshed.Anew(value);
+        return value == null ? RefreshResult.OVER : new RefreshResult.SessionRenewed(value);
     }
 
     /** The claims of the new ID token, or else from user info; null if there are no new claims. */
     private CompletionStage<@Nullable Map<String, Object>> claims(Map<String, Object> answer, Executor loop) {
-        Optional<URI> userInfo = provider.get().flatMap(ProviderDocument::userInfo);
+        Optional<URI> userInfo = provider.get().flatMap(ProviderMetadata::userInfo);
         if (answer.get("id_token") instanceof String idToken) {
             return verified(idToken.getBytes(StandardCharsets.ISO_8859_1), loop);
         }

@@ -86,7 +86,7 @@ public final class Sessions {
         TokenTable<SessionToken> table = end - start > MAX_PART_LENGTH ? rememberedLong : remembered;
         SessionToken known = table.find(hash);
         if (known != null) {
-            return known.holdsAt(clock.seconds()) ? known : null;
+            return known.isValidAt(clock.seconds()) ? known : null;
         }
         byte[] opened = end - start > MAX_LENGTH ? null : unsealed(buffer, start, end);
         Map<String, Object> session = opened == null ? null : StrictJson.object(Packed.open(opened));
@@ -128,7 +128,7 @@ public final class Sessions {
                 grant,
                 provider.names(all));
         long now = clock.seconds();
-        if (!token.holdsAt(now)) {
+        if (!token.isValidAt(now)) {
             return null;
         }
         table.put(token, now);
@@ -236,8 +236,8 @@ public final class Sessions {
     }
 
     /** Selects the claims that a session stores: only those the policy needs. */
-    static final class KeptClaims {
-        private KeptClaims() {}
+    static final class SessionClaims {
+        private SessionClaims() {}
 
         /** @param scope the granted scope; empty means as requested */
         static Map<String, Object> of(Credential.Oidc policy, Map<String, Object> claims, String scope) {

@@ -28,15 +28,15 @@ public interface TokenJudge {
      * @param hash its SHA-256
      */
     @Nullable
-    VerifiedToken known(byte[] hash);
+    VerifiedToken cached(byte[] hash);
 
     /** Whether the unverified token claims to be for this validator. True if it names no recipient. */
-    default boolean isMeant(byte[] token) {
+    default boolean isIntendedRecipient(byte[] token) {
         return true;
     }
 
     /**
-     * Verifies a token that {@link #known} did not find.
+     * Verifies a token that {@link #cached} did not find.
      *
      * @param hash its SHA-256; retained
      * @param token retained

@@ -39,8 +39,8 @@ final class TokenVerifier implements TokenJudge {
     }
 
     /** A pending verification and its callback. */
-    private record Question(byte[] hash, Jws token, Executor loop, Consumer<Outcome> then) {
-        void answer(Outcome outcome) {
+    private record PendingVerification(byte[] hash, Jws token, Executor loop, Consumer<Outcome> then) {
+        void complete(Outcome outcome) {
             then.accept(outcome);
         }
     }
@@ -82,14 +82,16 @@ final class TokenVerifier implements TokenJudge {
     }
 
     @Override
-    public @Nullable VerifiedToken known(byte[] hash) {
+    public @Nullable VerifiedToken cached(byte[] hash) {
         SignedToken token = verified.find(hash);
         KeySet keys = token == null ? null : source.keys();
-        return token != null && keys != null && token.isSignedBy(keys) && token.holdsAt(clock.seconds()) ? token : null;
+        return token != null && keys != null && token.isSignedBy(keys) && token.isValidAt(clock.seconds())
+                ? token
+                : null;
     }
 
     @Override
-    public boolean isMeant(byte[] token) {
+    public boolean isIntendedRecipient(byte[] token) {
         Jws parsed = token.length > longest ? null : Jws.parse(token);
         Map<String, Object> claims = parsed == null ? null : StrictJson.object(parsed.payload());
         return claims != null && rules.matchesIssuerAndAudience(claims);
@@ -107,11 +109,11 @@ final class TokenVerifier implements TokenJudge {
         Jws parsed = Jws.parse(token);
         return parsed == null
                 ? new Outcome.Bad(DenialReason.TOKEN_MALFORMED)
-                : attempt(new Question(hash, parsed, loop, then), true, true);
+                : attempt(new PendingVerification(hash, parsed, loop, then), true, true);
     }
 
     /** @param mayAwait true if it has not waited for keys yet; likewise {@code maySearch} */
-    private @Nullable Outcome attempt(Question question, boolean mayAwait, boolean maySearch) {
+    private @Nullable Outcome attempt(PendingVerification question, boolean mayAwait, boolean maySearch) {
         Jws token = question.token;
         KeySet keys = source.keys();
         if (keys == null) {
@@ -122,7 +124,7 @@ final class TokenVerifier implements TokenJudge {
         if (candidates.isEmpty()) {
             boolean waits = maySearch
                     && keys.misses(token.kid())
-                    && source.search(question.loop, () -> again(question, mayAwait, false));
+                    && source.refetch(question.loop, () -> again(question, mayAwait, false));
             if (waits) {
                 return null;
             }
@@ -134,7 +136,7 @@ final class TokenVerifier implements TokenJudge {
         }
         boolean taken = workers.take(() -> {
             Outcome outcome = decide(question, keys, candidates);
-            question.loop.execute(() -> question.answer(outcome));
+            question.loop.execute(() -> question.complete(outcome));
         });
         return taken ? null : Outcome.UNKNOWN;
     }
@@ -149,38 +151,38 @@ final class TokenVerifier implements TokenJudge {
                 : new Outcome.Bad(DenialReason.TOKEN_KEY);
     }
 
-    private void again(Question question, boolean mayAwait, boolean maySearch) {
+    private void again(PendingVerification question, boolean mayAwait, boolean maySearch) {
         Outcome outcome = attempt(question, mayAwait, maySearch);
         if (outcome != null) {
-            question.answer(outcome);
+            question.complete(outcome);
         }
     }
 
-    private Outcome decide(Question question, KeySet keys, List<VerifyingKey> candidates) {
+    private Outcome decide(PendingVerification question, KeySet keys, List<VerifyingKey> candidates) {
         long now = clock.seconds();
         for (VerifyingKey key : candidates) {
             if (key.verify(question.token)) {
                 return judge(question, keys, key, now);
             }
         }
-        return refuse(question, keys, now, DenialReason.TOKEN_SIGNATURE);
+        return reject(question, keys, now, DenialReason.TOKEN_SIGNATURE);
     }
 
-    private Outcome judge(Question question, KeySet keys, VerifyingKey key, long now) {
+    private Outcome judge(PendingVerification question, KeySet keys, VerifyingKey key, long now) {
         Map<String, Object> claims = StrictJson.object(question.token.payload());
         if (claims == null) {
-            return refuse(question, keys, now, DenialReason.TOKEN_MALFORMED);
+            return reject(question, keys, now, DenialReason.TOKEN_MALFORMED);
         }
         TokenVerdict verdict = rules.validate(question.token.type(), claims);
         if (verdict instanceof TokenVerdict.Invalid bad) {
-            return refuse(question, keys, now, bad.reason());
+            return reject(question, keys, now, bad.reason());
         }
         TokenVerdict.Valid times = (TokenVerdict.Valid) verdict;
         if (now >= times.untilSeconds()) {
-            return refuse(question, keys, now, DenialReason.TOKEN_EXPIRED);
+            return reject(question, keys, now, DenialReason.TOKEN_EXPIRED);
         }
         SignedToken token = new SignedToken(question.hash, claims, times, key, keys);
-        if (!token.holdsAt(now)) {
+        if (!token.isValidAt(now)) {
             // Not cached, because it will become valid.
             return new Outcome.Bad(DenialReason.TOKEN_NOT_YET_VALID);
         }
@@ -188,7 +190,7 @@ final class TokenVerifier implements TokenJudge {
         return new Outcome.Good(token);
     }
 
-    private Outcome refuse(Question question, KeySet keys, long now, DenialReason reason) {
+    private Outcome reject(PendingVerification question, KeySet keys, long now, DenialReason reason) {
         Outcome.Bad outcome = new Outcome.Bad(reason);
         refused.put(new Refusal(question.hash, now + REFUSED_FOR_SECONDS, keys, outcome), now);
         return outcome;

@@ -33,17 +33,17 @@ public class VerifiedToken extends TokenTable.Entry {
         return claims;
     }
 
-    final boolean holdsAt(long nowSeconds) {
+    final boolean isValidAt(long nowSeconds) {
         return times.holdsAt(nowSeconds);
     }
 
     /** The result that {@code by} cached at this revocation version, or {@code orElse}. Allocates nothing. */
-    public final Object concluded(Object by, long version, Object orElse) {
+    public final Object cachedResult(Object by, long version, Object orElse) {
         Seen last = seen;
         return last.by == by && last.version == version ? last.conclusion : orElse;
     }
 
-    public final void conclude(Object by, long version, Object conclusion) {
+    public final void cacheResult(Object by, long version, Object conclusion) {
         seen = new Seen(by, conclusion, version);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Credential;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.filter.auth.token.Sessions.KeptClaims;
+import io.weir.node.filter.auth.token.Sessions.SessionClaims;
 import io.weir.policy.api.support.Claims;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +39,13 @@ final class KeptClaimsTest {
     void aSessionRemembersThatGroupsWereLeftOut() {
         Map<String, Object> overage = Map.of(
                 "sub", "alice", "_claim_names", Map.of("groups", "src1"), "_claim_sources", Map.of("src1", Map.of()));
-        assertThat(Claims.isIncomplete(KeptClaims.of(policy(), overage, ""), "groups"))
+        assertThat(Claims.isIncomplete(SessionClaims.of(policy(), overage, ""), "groups"))
                 .isTrue();
         Map<String, Object> implicit = Map.of("sub", "alice", "hasgroups", true);
-        assertThat(Claims.isIncomplete(KeptClaims.of(policy(), implicit, ""), "groups"))
+        assertThat(Claims.isIncomplete(SessionClaims.of(policy(), implicit, ""), "groups"))
                 .isTrue();
         Map<String, Object> whole = Map.of("sub", "alice", "groups", List.of("staff"));
-        assertThat(Claims.isIncomplete(KeptClaims.of(policy(), whole, ""), "groups"))
+        assertThat(Claims.isIncomplete(SessionClaims.of(policy(), whole, ""), "groups"))
                 .isFalse();
     }
 
@@ -55,10 +55,10 @@ final class KeptClaimsTest {
         List<Object> unreadable = List.of(
                 7, Map.of("banned", Map.of()), List.of(List.of("banned")), List.of("gold", Map.of("name", "banned")));
         for (Object groups : unreadable) {
-            Map<String, Object> kept = KeptClaims.of(policy(further), Map.of("sub", "alice", "groups", groups), "");
+            Map<String, Object> kept = SessionClaims.of(policy(further), Map.of("sub", "alice", "groups", groups), "");
             assertThat(Claims.isIncomplete(kept, "groups")).as("%s", groups).isTrue();
         }
-        Map<String, Object> kept = KeptClaims.of(policy(further), Map.of("groups", unreadable.get(3)), "");
+        Map<String, Object> kept = SessionClaims.of(policy(further), Map.of("groups", unreadable.get(3)), "");
         assertThat(Claims.values(kept, "groups")).containsExactly("gold");
     }
 }

@@ -55,7 +55,7 @@ class KeySourceTest {
         assertThat(source.keys()).isNull();
         assertThat(fetches).hasSize(1);
         assertThat(source.await(Runnable::run, () -> told.add("a"))).isTrue();
-        assertThat(source.search(Runnable::run, () -> told.add("b"))).isTrue();
+        assertThat(source.refetch(Runnable::run, () -> told.add("b"))).isTrue();
         assertThat(fetches).hasSize(1);
         assertThat(told).isEmpty();
         succeed();
@@ -109,11 +109,11 @@ class KeySourceTest {
     void aKeyThatIsNotThereIsLookedForNowAndThen() {
         source.keys();
         succeed();
-        assertThat(source.search(Runnable::run, () -> {})).isTrue();
+        assertThat(source.refetch(Runnable::run, () -> {})).isTrue();
         succeed();
-        assertThat(source.search(Runnable::run, () -> {})).isFalse();
+        assertThat(source.refetch(Runnable::run, () -> {})).isFalse();
         seconds.addAndGet(30);
-        assertThat(source.search(Runnable::run, () -> {})).isTrue();
+        assertThat(source.refetch(Runnable::run, () -> {})).isTrue();
     }
 
     @Test

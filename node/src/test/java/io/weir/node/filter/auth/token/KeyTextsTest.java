@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.weir.node.filter.auth.token.KeySet.KeyTexts;
+import io.weir.node.filter.auth.token.KeySet.PublicKeyParser;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestKey;
 import java.io.IOException;
@@ -22,7 +22,7 @@ class KeyTextsTest {
     private static final TestKey EC = TestKey.of("ES256", "ec");
 
     private static KeySet read(Object... keys) throws IOException {
-        return KeyTexts.read(
+        return PublicKeyParser.read(
                 JSONObjectUtils.toJSONString(Map.of("keys", List.of(keys))).getBytes(StandardCharsets.UTF_8));
     }
 
@@ -59,7 +59,7 @@ class KeyTextsTest {
     void aSetWithoutAKeyThatCanBeUsedIsAFailureThatShowsNothingOfIt() {
         for (String text :
                 List.of("", "{}", "{\"keys\":[]}", "[]", "hunter2", "-----BEGIN PUBLIC KEY-----\nhunter2\n")) {
-            assertThatThrownBy(() -> KeyTexts.read(text.getBytes(StandardCharsets.UTF_8)))
+            assertThatThrownBy(() -> PublicKeyParser.read(text.getBytes(StandardCharsets.UTF_8)))
                     .isInstanceOf(IOException.class)
                     .hasMessageNotContaining("hunter2");
         }
@@ -70,8 +70,8 @@ class KeyTextsTest {
         String open = "-----BEGIN PUBLIC KEY-----\n"
                 + Base64.getMimeEncoder().encodeToString(EC.publicKey().getEncoded())
                 + "\n-----END PUBLIC KEY-----\n";
-        KeySet keys =
-                KeyTexts.read(("a comment\n" + TestCa.root("keys").pem() + open).getBytes(StandardCharsets.US_ASCII));
+        KeySet keys = PublicKeyParser.read(
+                ("a comment\n" + TestCa.root("keys").pem() + open).getBytes(StandardCharsets.US_ASCII));
         assertThat(keys.keys()).hasSize(2);
         assertThat(keys.candidates("any name", "ES256", Set.of())).hasSize(2);
     }
@@ -96,7 +96,7 @@ class KeyTextsTest {
                 text[random.nextInt(text.length)] = (byte) random.nextInt(256);
             }
             try {
-                KeyTexts.read(text);
+                PublicKeyParser.read(text);
             } catch (IOException expected) {
                 assertThat(expected).as("seed " + seed).hasMessageNotContaining("\n");
             }

@@ -2,7 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.filter.auth.token.KeySource.ProviderDocument;
+import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +29,7 @@ final class ProviderDocumentTest {
                 ("{\"issuer\":\"" + issuer + "\",\"jwks_uri\":\"" + keys + "\"}").getBytes(StandardCharsets.UTF_8);
         boolean taken;
         try {
-            taken = ProviderDocument.read(document, issuer).keys().toString().equals(keys);
+            taken = ProviderMetadata.read(document, issuer).keys().toString().equals(keys);
         } catch (IOException refused) {
             taken = false;
         }

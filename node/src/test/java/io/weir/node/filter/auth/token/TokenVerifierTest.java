@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.weir.node.decide.auth.TokenRules;
-import io.weir.node.filter.auth.token.KeySet.KeyTexts;
+import io.weir.node.filter.auth.token.KeySet.PublicKeyParser;
 import io.weir.node.filter.auth.token.TokenJudge.Outcome;
 import io.weir.node.filter.auth.token.TokenVerifier.Jws;
 import io.weir.node.testkit.TestKey;
@@ -60,7 +60,7 @@ class TokenVerifierTest {
         }
 
         @Override
-        public boolean search(Executor loop, Runnable then) {
+        public boolean refetch(Executor loop, Runnable then) {
             return false;
         }
     }
@@ -83,7 +83,7 @@ class TokenVerifierTest {
     private static KeySet jwks(Map<?, ?>... keys) {
         try {
             String text = JSONObjectUtils.toJSONString(Map.of("keys", List.of(keys)));
-            return KeyTexts.read(text.getBytes(StandardCharsets.UTF_8));
+            return PublicKeyParser.read(text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -150,7 +150,7 @@ class TokenVerifierTest {
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
         seconds.set(1_300_819_380);
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Bad.class);
-        assertThat(verifier.known(Sha256.of(token.getBytes(StandardCharsets.US_ASCII))))
+        assertThat(verifier.cached(Sha256.of(token.getBytes(StandardCharsets.US_ASCII))))
                 .isNull();
     }
 
@@ -279,7 +279,7 @@ class TokenVerifierTest {
         TokenVerifier verifier = verifier(jwks(EC.jwk(), RSA.jwk(), ED.jwk()), joe());
         assertThat(verify(verifier, token)).as(reason).isInstanceOf(Outcome.Bad.class);
         assertThat(verify(verifier, token)).as(reason).isInstanceOf(Outcome.Bad.class);
-        assertThat(verifier.known(Sha256.of(token.getBytes(StandardCharsets.ISO_8859_1))))
+        assertThat(verifier.cached(Sha256.of(token.getBytes(StandardCharsets.ISO_8859_1))))
                 .isNull();
         assertThat(worked.get()).as("checked by a worker once at most").isLessThanOrEqualTo(1);
     }
@@ -339,7 +339,7 @@ class TokenVerifierTest {
             }
 
             @Override
-            public boolean search(Executor loop, Runnable then) {
+            public boolean refetch(Executor loop, Runnable then) {
                 return false;
             }
         };
@@ -348,11 +348,11 @@ class TokenVerifierTest {
         byte[] hash = Sha256.of(token.getBytes(StandardCharsets.US_ASCII));
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
         now[0] = jwks(RSA.jwk(), EC.jwk());
-        assertThat(verifier.known(hash))
+        assertThat(verifier.cached(hash))
                 .as("read again, the key is still there")
                 .isNotNull();
         now[0] = jwks(RSA.jwk());
-        assertThat(verifier.known(hash)).isNull();
+        assertThat(verifier.cached(hash)).isNull();
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Bad.class);
         now[0] = jwks(EC.jwk());
         assertThat(verify(verifier, token)).as("a refusal is of its time").isInstanceOf(Outcome.Good.class);
@@ -378,7 +378,7 @@ class TokenVerifierTest {
             }
 
             @Override
-            public boolean search(Executor loop, Runnable then) {
+            public boolean refetch(Executor loop, Runnable then) {
                 return false; // somebody has just searched for another key
             }
         };
