@@ -27,7 +27,7 @@ import io.weir.node.filter.EndpointPicker.EndpointPickers;
 import io.weir.node.filter.HostResolver;
 import io.weir.node.filter.SnapshotCompiler;
 import io.weir.node.filter.auth.token.IdentityProviders;
-import io.weir.node.filter.auth.token.IssuedRoles;
+import io.weir.node.filter.auth.token.OidcAdminRoles;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
@@ -327,7 +327,7 @@ final class WeirNode implements Rejoining.Node {
         AdminIssuer issuer = settings.admin()
                 .oidc()
                 .map(oidc ->
-                        IssuedRoles.of(oidc, providers, control.revocations().board(), blocking))
+                        OidcAdminRoles.of(oidc, providers, control.revocations().board(), blocking))
                 .orElse(AdminIssuer.NONE);
         lifecycle.starting("the cluster's revocations");
         awaitRevocations(control, own);

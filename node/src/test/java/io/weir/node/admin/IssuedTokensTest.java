@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.formation.NodeSettings.AdminClients;
 import io.weir.config.formation.NodeSettings.AdminOidc;
 import io.weir.node.filter.auth.token.IdentityProviders;
-import io.weir.node.filter.auth.token.IssuedRoles;
+import io.weir.node.filter.auth.token.OidcAdminRoles;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;
@@ -51,7 +51,7 @@ class IssuedTokensTest {
                 "sub",
                 "realm.roles",
                 new AdminClients(List.of("staff"), List.of("on-call"), List.of("platform", "root")));
-        node.issuer = IssuedRoles.of(oidc, providers(), revocations, workers);
+        node.issuer = OidcAdminRoles.of(oidc, providers(), revocations, workers);
         admin = AdminClient.of(node);
     }
 
@@ -187,7 +187,7 @@ class IssuedTokensTest {
                 "sub",
                 "groups",
                 new AdminClients(List.of("staff"), List.of(), List.of()));
-        node.issuer = IssuedRoles.of(oidc, providers(), revocations, workers);
+        node.issuer = OidcAdminRoles.of(oidc, providers(), revocations, workers);
         HttpResponse<String> answer = get("/v1/cluster", token("staff"));
         assertThat(answer.statusCode()).isEqualTo(503);
         assertThat(answer.body()).contains("authentication-unavailable");

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** Derives admin roles from an issuer's tokens, verified as in the data plane. Thread-safe, never blocks. */
-public final class IssuedRoles implements AdminIssuer {
+public final class OidcAdminRoles implements AdminIssuer {
     private static final Duration LEEWAY = Duration.ofSeconds(30);
     private static final int MAX_NAME_LENGTH = 256;
     private static final List<AdminRole> RANKS = List.of(AdminRole.ADMIN, AdminRole.OPERATOR, AdminRole.VIEWER);
@@ -33,7 +33,7 @@ public final class IssuedRoles implements AdminIssuer {
     private final Revocations revocations;
     private final Executor executor;
 
-    private IssuedRoles(
+    private OidcAdminRoles(
             TokenJudge judge, RoleClaims roles, String nameClaim, Revocations revocations, Executor executor) {
         this.judge = judge;
         this.roles = roles;
@@ -54,7 +54,8 @@ public final class IssuedRoles implements AdminIssuer {
         RoleClaims claims = new RoleClaims(
                 oidc.roleClaim(),
                 List.of(Set.copyOf(roles.admins()), Set.copyOf(roles.operators()), Set.copyOf(roles.viewers())));
-        return new IssuedRoles(providers.validator(credential(oidc)), claims, oidc.nameClaim(), revocations, executor);
+        return new OidcAdminRoles(
+                providers.validator(credential(oidc)), claims, oidc.nameClaim(), revocations, executor);
     }
 
     private static Credential.Jwt credential(NodeSettings.AdminOidc oidc) {
