@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * An issuer's keys, prefetched and refreshed according to {@link FetchSchedule}, one fetch at a time. Callers without
  * keys wait for the running fetch. Thread-safe, never blocks; {@link #keys} takes no lock.
  */
-final class KeySource implements Keys {
+final class KeySource implements IssuerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(KeySource.class);
     private static final int MAX_WAITING = 10_000;
 

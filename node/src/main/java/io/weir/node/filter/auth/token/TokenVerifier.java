@@ -45,7 +45,7 @@ final class TokenVerifier implements TokenJudge {
         }
     }
 
-    private final Keys source;
+    private final IssuerKeys source;
     private final Set<String> algorithms;
     private final TokenRules rules;
     private final BoundedWork workers;
@@ -55,17 +55,17 @@ final class TokenVerifier implements TokenJudge {
     private final TokenTable<Refusal> refused = new TokenTable<>(REFUSALS_REMEMBERED);
 
     /** @param algorithms that may have signed tokens; empty: those that suit the keys */
-    TokenVerifier(Keys source, Set<String> algorithms, TokenRules rules, BoundedWork workers, TokenClock clock) {
+    TokenVerifier(IssuerKeys source, Set<String> algorithms, TokenRules rules, BoundedWork workers, TokenClock clock) {
         this(source, algorithms, rules, workers, clock, MAX_LENGTH, REMEMBERED);
     }
 
     /** For tokens received directly from the issuer, which may be long and are used once. */
-    static TokenVerifier ofIssuer(Keys source, TokenRules rules, BoundedWork workers, TokenClock clock) {
+    static TokenVerifier ofIssuer(IssuerKeys source, TokenRules rules, BoundedWork workers, TokenClock clock) {
         return new TokenVerifier(source, Set.of(), rules, workers, clock, MAX_OF_ISSUER_LENGTH, MIN_REMEMBERED);
     }
 
     private TokenVerifier(
-            Keys source,
+            IssuerKeys source,
             Set<String> algorithms,
             TokenRules rules,
             BoundedWork workers,

@@ -53,7 +53,7 @@ class TokenVerifierTest {
         }
     };
 
-    private record Fixed(KeySet keys) implements Keys {
+    private record Fixed(KeySet keys) implements IssuerKeys {
         @Override
         public boolean await(Executor loop, Runnable then) {
             return false;
@@ -327,7 +327,7 @@ class TokenVerifierTest {
     @Test
     void aKeyThatTheIssuerWithdrawsTakesItsTokensWithIt() {
         KeySet[] now = {jwks(EC.jwk(), RSA.jwk())};
-        Keys keys = new Keys() {
+        IssuerKeys keys = new IssuerKeys() {
             @Override
             public KeySet keys() {
                 return now[0];
@@ -361,7 +361,7 @@ class TokenVerifierTest {
     @Test
     void nobodyIsToldThatATokenIsWrongWhoseKeyMayBeNewerThanThoseThatAreKnown() {
         KeySet known = jwks(RSA.jwk());
-        Keys keys = new Keys() {
+        IssuerKeys keys = new IssuerKeys() {
             @Override
             public KeySet keys() {
                 return known;

@@ -4,7 +4,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The current keys of one issuer. Thread-safe, never blocks. */
-interface Keys {
+interface IssuerKeys {
     /** Null while no usable keys are available. */
     @Nullable
     KeySet keys();
