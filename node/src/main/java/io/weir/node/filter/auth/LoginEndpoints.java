@@ -2,8 +2,8 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.OidcAuthenticator.LoginCookies;
-import io.weir.node.filter.auth.token.Logins;
-import io.weir.node.filter.auth.token.Logins.LoginResult;
+import io.weir.node.filter.auth.token.LoginFlow;
+import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
 import io.weir.node.filter.auth.token.SessionToken;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.Filter.Outcome;
@@ -41,7 +41,7 @@ final class LoginEndpoints {
     private static final int MAX_PARAMETER_LENGTH = 4_000;
 
     private final Credential.Oidc policy;
-    private final Logins logins;
+    private final LoginFlow logins;
     private final LoginCookies cookies;
     private final Replays replays;
     private final byte[] login;
@@ -49,7 +49,7 @@ final class LoginEndpoints {
     private final byte[] logout;
     private final byte[] backChannelLogout;
 
-    LoginEndpoints(Credential.Oidc policy, Logins logins, LoginCookies cookies, Replays replays) {
+    LoginEndpoints(Credential.Oidc policy, LoginFlow logins, LoginCookies cookies, Replays replays) {
         this.replays = replays;
         this.policy = policy;
         this.logins = logins;
@@ -72,7 +72,7 @@ final class LoginEndpoints {
     /** Whether the callback belongs to a login started here, not by another client of the issuer. */
     boolean began(RequestHead head) {
         String state = isPath(head, callback) ? parameter(head, "state") : "";
-        String ticket = Logins.isState(state) ? Cookies.value(head, logins.cookie(state)) : null;
+        String ticket = LoginFlow.isState(state) ? Cookies.value(head, logins.cookie(state)) : null;
         return ticket != null && logins.isOurs(state, ticket);
     }
 
@@ -116,7 +116,7 @@ final class LoginEndpoints {
 
     private Outcome begin(FilterContext exchange, String returnTo, boolean mayWait) {
         String base = base(exchange);
-        Logins.Start start = base.isEmpty() ? null : logins.start(base, returnTo);
+        LoginFlow.Start start = base.isEmpty() ? null : logins.start(base, returnTo);
         if (start == null) {
             boolean waits = mayWait
                     && !base.isEmpty()
@@ -130,7 +130,7 @@ final class LoginEndpoints {
                                 + attributes(
                                         exchange,
                                         loginPath(),
-                                        isForHost() ? Logins.LOGIN_TIMEOUT_SECONDS : Logins.REMEMBERED_SECONDS));
+                                        isForHost() ? LoginFlow.LOGIN_TIMEOUT_SECONDS : LoginFlow.REMEMBERED_SECONDS));
         return redirect(exchange, 302, start.location());
     }
 
@@ -176,7 +176,7 @@ final class LoginEndpoints {
     private Outcome handleCallback(FilterContext exchange) {
         RequestHead head = exchange.head();
         String state = parameter(head, "state");
-        boolean possible = Logins.isState(state) && head.method() == Method.GET;
+        boolean possible = LoginFlow.isState(state) && head.method() == Method.GET;
         String ticket = possible ? Cookies.value(head, logins.cookie(state)) : null;
         if (ticket == null) {
             // Not an error if the user is already logged in, e.g. after navigating back or using another tab.
@@ -184,14 +184,14 @@ final class LoginEndpoints {
             return in ? redirect(exchange, 302, base(exchange) + "/") : fail(exchange, "/");
         }
         exchange.response().addHeader("Set-Cookie", logins.cookie(state) + "=" + attributes(exchange, loginPath(), 0));
-        Logins.CallbackParameters brought =
-                new Logins.CallbackParameters(state, parameter(head, "code"), parameter(head, "iss"));
+        LoginFlow.CallbackParameters brought =
+                new LoginFlow.CallbackParameters(state, parameter(head, "code"), parameter(head, "iss"));
         boolean waits = !logins.isReady()
                 && logins.await(exchange.loop(), () -> exchange.resume(end(exchange, brought, ticket)));
         return waits ? Outcome.WAIT : end(exchange, brought, ticket);
     }
 
-    private Outcome end(FilterContext exchange, Logins.CallbackParameters brought, String ticket) {
+    private Outcome end(FilterContext exchange, LoginFlow.CallbackParameters brought, String ticket) {
         LoginResult ended =
                 logins.end(brought, ticket, exchange.loop(), outcome -> exchange.resume(arrived(exchange, outcome)));
         return ended == null ? Outcome.WAIT : arrived(exchange, ended);

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
-import io.weir.node.filter.auth.token.Logins;
+import io.weir.node.filter.auth.token.LoginFlow;
 import io.weir.node.filter.auth.token.SessionToken;
 import io.weir.node.filter.auth.token.Sessions;
 import io.weir.node.state.Revocations;
@@ -26,7 +26,7 @@ final class OidcAuthenticator implements Authenticator {
 
     private final Credential.Oidc policy;
     private final AuthenticatorContext parts;
-    private final Logins logins;
+    private final LoginFlow logins;
     private final LoginCookies cookies;
     private final LoginEndpoints pages;
     private final TokenIdentities identities;

@@ -61,7 +61,7 @@ public final class IdentityProviders implements ProviderCounters {
     private final Cache<Credential, TokenJudge> validators =
             Caffeine.newBuilder().weakValues().build();
 
-    private final Cache<Credential.Oidc, Logins> logins =
+    private final Cache<Credential.Oidc, LoginFlow> logins =
             Caffeine.newBuilder().weakValues().build();
 
     private record Source(String issuer, TokenKeys keys) {}
@@ -130,7 +130,7 @@ public final class IdentityProviders implements ProviderCounters {
      *
      * @throws StagingException when a secret that is referred to cannot be read here, or the node cannot seal cookies
      */
-    public Logins logins(Credential.Oidc oidc) {
+    public LoginFlow logins(Credential.Oidc oidc) {
         if (!sealing.isPossible()) {
             throw new StagingException("browser sessions must be encrypted. " + Sealing.HOW);
         }
@@ -143,7 +143,7 @@ public final class IdentityProviders implements ProviderCounters {
             TokenRules logout = new TokenRules(
                     oidc.issuer(), Set.of(oidc.clientId()), Map.of(), LEEWAY_SECONDS, MAX_LOGOUT_AGE_SECONDS, "");
             TokenVerifier logoutTokens = TokenVerifier.ofIssuer(source, logout, work, clock);
-            return new Logins(oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, clock);
+            return new LoginFlow(oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, clock);
         });
     }
 

@@ -71,7 +71,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
     }
 
     boolean isLate(long nowSeconds) {
-        return nowSeconds - startedSeconds >= Logins.LOGIN_TIMEOUT_SECONDS;
+        return nowSeconds - startedSeconds >= LoginFlow.LOGIN_TIMEOUT_SECONDS;
     }
 
     private static String text(Map<String, Object> content, String name) {

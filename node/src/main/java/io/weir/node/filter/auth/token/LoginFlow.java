@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * The browser login flow for one issuer (OpenID Connect Core §3.1, code flow with PKCE). Only the browser holds state
  * between redirect and callback. Thread-safe, never blocks.
  */
-public final class Logins {
-    private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
+public final class LoginFlow {
+    private static final Logger LOG = LoggerFactory.getLogger(LoginFlow.class);
     private static final int MAX_AT_ONCE = 1_000;
     /** How long a browser may take for a login. */
     public static final int LOGIN_TIMEOUT_SECONDS = 600;
@@ -99,7 +99,7 @@ public final class Logins {
     private final LoginStates states = new LoginStates();
     private final AtomicInteger ending = new AtomicInteger();
 
-    Logins(
+    LoginFlow(
             Credential.Oidc policy,
             KeySource source,
             TokenVerifier idTokens,
