@@ -10,7 +10,7 @@ import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.filter.auth.token.KeySet.PublicKeyParser;
 import io.weir.node.filter.auth.token.KeySource.Fetched;
 import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
-import io.weir.node.filter.auth.token.ProviderCalls.TrustedCertificates;
+import io.weir.node.filter.auth.token.ProviderClient.TrustedCertificates;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.Revocations.SessionEnds;
@@ -50,7 +50,7 @@ public final class IdentityProviders implements ProviderCounters {
     private final SessionEnds ends;
     private final TokenClock clock;
     private final BoundedWork work;
-    private final ProviderCalls providerCalls;
+    private final ProviderClient providerCalls;
     private final KeyFetches fetches;
     private final FetchCounters counters = new FetchCounters();
     private final FetchCounters asked = new FetchCounters();
@@ -78,7 +78,7 @@ public final class IdentityProviders implements ProviderCounters {
         this.sealing = sealing;
         this.clock = clock;
         this.work = new BoundedWork(workers, Runtime.getRuntime().availableProcessors(), MAX_WAITING);
-        this.providerCalls = new ProviderCalls(calls, secrets, workers);
+        this.providerCalls = new ProviderClient(calls, secrets, workers);
         this.fetches = new KeyFetches(providerCalls, secrets, workers);
     }
 
@@ -213,11 +213,11 @@ public final class IdentityProviders implements ProviderCounters {
     private static final class KeyFetches {
         private static final Duration FILES_FRESH = Duration.ofMinutes(1);
 
-        private final ProviderCalls calls;
+        private final ProviderClient calls;
         private final Secrets secrets;
         private final Executor workers;
 
-        KeyFetches(ProviderCalls calls, Secrets secrets, Executor workers) {
+        KeyFetches(ProviderClient calls, Secrets secrets, Executor workers) {
             this.calls = calls;
             this.secrets = secrets;
             this.workers = workers;

@@ -47,7 +47,7 @@ final class Introspector implements TokenJudge {
     }
 
     private final Credential.Introspection policy;
-    private final ProviderCalls calls;
+    private final ProviderClient calls;
     private final TokenClock clock;
     private final FetchCounters counters;
     private final TokenRules rules;
@@ -58,7 +58,7 @@ final class Introspector implements TokenJudge {
     private final AtomicInteger activeCalls = new AtomicInteger();
     private volatile long quietUntil;
 
-    Introspector(Credential.Introspection policy, ProviderCalls calls, TokenClock clock, FetchCounters counters) {
+    Introspector(Credential.Introspection policy, ProviderClient calls, TokenClock clock, FetchCounters counters) {
         this.policy = policy;
         this.calls = calls;
         this.clock = clock;
@@ -112,7 +112,7 @@ final class Introspector implements TokenJudge {
                                     new String(token, StandardCharsets.ISO_8859_1),
                                     "token_type_hint",
                                     "access_token"),
-                            new ProviderCalls.Client(policy.clientId(), policy.clientSecret()),
+                            new ProviderClient.Client(policy.clientId(), policy.clientSecret()),
                             policy.trust(),
                             policy.timeout())
                     .whenComplete((reply, failure) -> onResponse(hash, reply, failure));

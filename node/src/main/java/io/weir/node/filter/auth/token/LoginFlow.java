@@ -104,7 +104,7 @@ public final class LoginFlow {
             KeySource source,
             TokenVerifier idTokens,
             TokenJudge logoutTokens,
-            ProviderCalls calls,
+            ProviderClient calls,
             Sealing sealing,
             SessionEnds ends,
             TokenClock clock) {

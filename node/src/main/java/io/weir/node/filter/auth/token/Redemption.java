@@ -28,11 +28,11 @@ final class Redemption {
 
     private final Credential.Oidc policy;
     private final TokenVerifier idTokens;
-    private final ProviderCalls calls;
+    private final ProviderClient calls;
     private final Sessions sessions;
     private volatile boolean warned;
 
-    Redemption(Credential.Oidc policy, TokenVerifier idTokens, ProviderCalls calls, Sessions sessions) {
+    Redemption(Credential.Oidc policy, TokenVerifier idTokens, ProviderClient calls, Sessions sessions) {
         this.policy = policy;
         this.idTokens = idTokens;
         this.calls = calls;
@@ -53,7 +53,7 @@ final class Redemption {
         calls.post(
                         endpoint,
                         form,
-                        new ProviderCalls.Client(policy.clientId(), policy.clientSecret()),
+                        new ProviderClient.Client(policy.clientId(), policy.clientSecret()),
                         policy.keys().trust(),
                         TIMEOUT)
                 .whenComplete((reply, failure) -> loop.execute(() -> redeemed(reply, failure, ticket, loop, then)));
@@ -67,7 +67,7 @@ final class Redemption {
             Consumer<LoginResult> then) {
         Map<String, Object> answer = reply == null ? null : StrictJson.object(reply.body());
         if (answer == null || !(answer.get("id_token") instanceof String idToken)) {
-            boolean refused = failure != null && ProviderCalls.isRejection(failure);
+            boolean refused = failure != null && ProviderClient.isRejection(failure);
             if (!refused) {
                 LOG.warn(
                         "{} does not support logout: {}",

@@ -71,7 +71,7 @@ final class SessionRefresh {
 
     private final Credential.Oidc policy;
     private final TokenVerifier idTokens;
-    private final ProviderCalls calls;
+    private final ProviderClient calls;
     private final Sessions sessions;
     private final Supplier<Optional<ProviderMetadata>> provider;
     private final Consumer<SessionToken> ended;
@@ -87,7 +87,7 @@ final class SessionRefresh {
     SessionRefresh(
             Credential.Oidc policy,
             TokenVerifier idTokens,
-            ProviderCalls calls,
+            ProviderClient calls,
             Sessions sessions,
             Supplier<Optional<ProviderMetadata>> provider,
             Consumer<SessionToken> ended,
@@ -138,7 +138,7 @@ final class SessionRefresh {
         calls.post(
                         endpoint.get(),
                         Map.of("grant_type", "refresh_token", "refresh_token", session.refreshToken()),
-                        new ProviderCalls.Client(policy.clientId(), policy.clientSecret()),
+                        new ProviderClient.Client(policy.clientId(), policy.clientSecret()),
                         policy.keys().trust(),
                         TIMEOUT)
                 .thenCompose(reply -> refreshed(session, reply, loop))
@@ -152,7 +152,7 @@ final class SessionRefresh {
     }
 
     private RefreshResult failed(Throwable failure) {
-        if (ProviderCalls.isRejection(failure)) {
+        if (ProviderClient.isRejection(failure)) {
             return RefreshResult.OVER;
         }
         quietUntil = clock.nanos() + QUIET.toNanos();

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * Calls identity providers with a policy's CAs and secrets, which are reread for each call to allow rotation. Any
  * status but 200 is a failure, reported without request or response content. Never blocks.
  */
-final class ProviderCalls {
+final class ProviderClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_BYTES = 512 * 1024;
 
@@ -39,7 +39,7 @@ final class ProviderCalls {
     record Client(String id, SecretRef secret) {}
 
     /** @param workers where files are read */
-    ProviderCalls(HttpCalls calls, Secrets secrets, Executor workers) {
+    ProviderClient(HttpCalls calls, Secrets secrets, Executor workers) {
         this.calls = calls;
         this.secrets = secrets;
         this.workers = workers;
