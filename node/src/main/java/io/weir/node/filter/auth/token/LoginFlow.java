@@ -92,7 +92,7 @@ public final class LoginFlow {
     private final Sealing sealing;
     private final TokenClock clock;
     private final Sessions sessions;
-    private final Redemption redemption;
+    private final CodeExchange redemption;
     private final SessionRefresh refresh;
     private final LogoutTokens logouts;
     private final SessionEnds ends;
@@ -114,7 +114,7 @@ public final class LoginFlow {
         this.ends = ends;
         this.clock = clock;
         this.sessions = new Sessions(policy, sealing, clock);
-        this.redemption = new Redemption(policy, idTokens, calls, sessions);
+        this.redemption = new CodeExchange(policy, idTokens, calls, sessions);
         this.refresh = new SessionRefresh(
                 policy, idTokens, calls, sessions, this::provider, session -> end(session, "identity provider"), clock);
         this.logouts = new LogoutTokens(policy, logoutTokens, ends, clock);

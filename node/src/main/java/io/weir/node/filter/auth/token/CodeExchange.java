@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * Exchanges an authorization code for tokens (OpenID Connect Core §3.1.3) and checks them against the login ticket.
  * Thread-safe, never blocks.
  */
-final class Redemption {
-    private static final Logger LOG = LoggerFactory.getLogger(Redemption.class);
+final class CodeExchange {
+    private static final Logger LOG = LoggerFactory.getLogger(CodeExchange.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Credential.Oidc policy;
@@ -32,7 +32,7 @@ final class Redemption {
     private final Sessions sessions;
     private volatile boolean warned;
 
-    Redemption(Credential.Oidc policy, TokenVerifier idTokens, ProviderClient calls, Sessions sessions) {
+    CodeExchange(Credential.Oidc policy, TokenVerifier idTokens, ProviderClient calls, Sessions sessions) {
         this.policy = policy;
         this.idTokens = idTokens;
         this.calls = calls;
