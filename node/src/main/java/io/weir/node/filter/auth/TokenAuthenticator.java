@@ -5,7 +5,7 @@ import io.weir.config.model.Credential.Place;
 import io.weir.config.model.Credential.TokenPlace;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
-import io.weir.node.filter.auth.token.TokenJudge;
+import io.weir.node.filter.auth.token.TokenValidator;
 import io.weir.node.filter.auth.token.VerifiedToken;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.DenialReason;
@@ -32,12 +32,12 @@ final class TokenAuthenticator implements Authenticator {
     private static final Object NOTHING = new Object();
 
     private final TokenLocation location;
-    private final TokenJudge judge;
+    private final TokenValidator judge;
     private final TokenIdentities identities;
     private final Revocations revocations;
 
     private TokenAuthenticator(
-            TokenLocation location, TokenJudge judge, TokenIdentities identities, Revocations revocations) {
+            TokenLocation location, TokenValidator judge, TokenIdentities identities, Revocations revocations) {
         this.location = location;
         this.judge = judge;
         this.identities = identities;
@@ -73,7 +73,7 @@ final class TokenAuthenticator implements Authenticator {
         }
         int start = (int) (range >>> 32);
         int end = (int) range;
-        if (end - start > TokenJudge.MAX_LENGTH) {
+        if (end - start > TokenValidator.MAX_LENGTH) {
             return Result.InvalidCredential.because(DenialReason.TOKEN_MALFORMED);
         }
         byte[] buffer = exchange.head().buffer();
@@ -82,7 +82,7 @@ final class TokenAuthenticator implements Authenticator {
         if (known != null) {
             return result(known);
         }
-        TokenJudge.Outcome outcome = judge.verify(
+        TokenValidator.Outcome outcome = judge.verify(
                 hash.clone(),
                 Arrays.copyOfRange(buffer, start, end),
                 exchange.loop(),
@@ -122,11 +122,11 @@ final class TokenAuthenticator implements Authenticator {
         return wrong ? "Bearer realm=\"weir\", error=\"invalid_token\"" : "Bearer realm=\"weir\"";
     }
 
-    private Result result(TokenJudge.Outcome outcome) {
-        if (outcome instanceof TokenJudge.Outcome.Good good) {
+    private Result result(TokenValidator.Outcome outcome) {
+        if (outcome instanceof TokenValidator.Outcome.Good good) {
             return result(good.token());
         }
-        return outcome instanceof TokenJudge.Outcome.Bad bad
+        return outcome instanceof TokenValidator.Outcome.Bad bad
                 ? Result.InvalidCredential.because(bad.reason())
                 : Result.UNAVAILABLE;
     }

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth.token;
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
 import io.weir.node.filter.auth.token.Sessions.SessionClaims;
-import io.weir.node.filter.auth.token.TokenJudge.Outcome;
+import io.weir.node.filter.auth.token.TokenValidator.Outcome;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;

@@ -58,7 +58,7 @@ public final class IdentityProviders implements ProviderCounters {
     private final Cache<Source, KeySource> sources =
             Caffeine.newBuilder().weakValues().build();
 
-    private final Cache<Credential, TokenJudge> validators =
+    private final Cache<Credential, TokenValidator> validators =
             Caffeine.newBuilder().weakValues().build();
 
     private final Cache<Credential.Oidc, LoginFlow> logins =
@@ -107,7 +107,7 @@ public final class IdentityProviders implements ProviderCounters {
      *
      * @throws StagingException when a secret that is referred to cannot be read here
      */
-    public TokenJudge validator(Credential.Jwt jwt) {
+    public TokenValidator validator(Credential.Jwt jwt) {
         KeySource source = source(jwt.issuer(), jwt.keys());
         source.keys();
         return validators.get(
@@ -119,7 +119,7 @@ public final class IdentityProviders implements ProviderCounters {
      *
      * @throws StagingException when a secret that is referred to cannot be read here
      */
-    public TokenJudge validator(Credential.Introspection introspection) {
+    public TokenValidator validator(Credential.Introspection introspection) {
         check(introspection.trust());
         check(introspection.clientSecret());
         return validators.get(introspection, any -> new Introspector(introspection, providerCalls, clock, asked));

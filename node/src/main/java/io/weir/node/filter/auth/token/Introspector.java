@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Validates tokens by introspection (RFC 7662). Coalesces concurrent calls and caches results. If the issuer does not
  * respond, a token is neither valid nor invalid.
  */
-final class Introspector implements TokenJudge {
+final class Introspector implements TokenValidator {
     private static final Logger LOG = LoggerFactory.getLogger(Introspector.class);
     private static final int REMEMBERED = 16 * 1024;
     private static final int REFUSALS_REMEMBERED = 4 * 1024;

@@ -103,7 +103,7 @@ public final class LoginFlow {
             Credential.Oidc policy,
             KeySource source,
             TokenVerifier idTokens,
-            TokenJudge logoutTokens,
+            TokenValidator logoutTokens,
             ProviderClient calls,
             Sealing sealing,
             SessionEnds ends,

@@ -2,7 +2,7 @@ package io.weir.node.filter.auth.token;
 
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
-import io.weir.node.filter.auth.token.TokenJudge.Outcome;
+import io.weir.node.filter.auth.token.TokenValidator.Outcome;
 import io.weir.node.state.Replays;
 import io.weir.node.state.Replays.Seen;
 import io.weir.node.state.Revocations.SessionEnds;
@@ -34,12 +34,12 @@ final class LogoutTokens {
     private static final Logger LOG = LoggerFactory.getLogger(LogoutTokens.class);
 
     private final Credential.Oidc policy;
-    private final TokenJudge judge;
+    private final TokenValidator judge;
     private final ProviderSessions names;
     private final SessionEnds ends;
     private final TokenClock clock;
 
-    LogoutTokens(Credential.Oidc policy, TokenJudge judge, SessionEnds ends, TokenClock clock) {
+    LogoutTokens(Credential.Oidc policy, TokenValidator judge, SessionEnds ends, TokenClock clock) {
         this.policy = policy;
         this.judge = judge;
         this.names = new ProviderSessions(policy);

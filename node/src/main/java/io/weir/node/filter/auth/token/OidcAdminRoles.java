@@ -27,14 +27,14 @@ public final class OidcAdminRoles implements AdminIssuer {
     private static final int MAX_NAME_LENGTH = 256;
     private static final List<AdminRole> RANKS = List.of(AdminRole.ADMIN, AdminRole.OPERATOR, AdminRole.VIEWER);
 
-    private final TokenJudge judge;
+    private final TokenValidator judge;
     private final RoleClaims roles;
     private final String nameClaim;
     private final Revocations revocations;
     private final Executor executor;
 
     private OidcAdminRoles(
-            TokenJudge judge, RoleClaims roles, String nameClaim, Revocations revocations, Executor executor) {
+            TokenValidator judge, RoleClaims roles, String nameClaim, Revocations revocations, Executor executor) {
         this.judge = judge;
         this.roles = roles;
         this.nameClaim = nameClaim;
@@ -86,19 +86,19 @@ public final class OidcAdminRoles implements AdminIssuer {
         if (known != null) {
             return CompletableFuture.completedFuture(holder(known));
         }
-        CompletableFuture<TokenJudge.Outcome> later = new CompletableFuture<>();
-        TokenJudge.Outcome outcome = judge.verify(hash, bytes, executor, later::complete);
+        CompletableFuture<TokenValidator.Outcome> later = new CompletableFuture<>();
+        TokenValidator.Outcome outcome = judge.verify(hash, bytes, executor, later::complete);
         if (outcome != null) {
             later.complete(outcome);
         }
         return later.thenApply(this::answer);
     }
 
-    private Answer answer(TokenJudge.Outcome outcome) {
-        if (outcome instanceof TokenJudge.Outcome.Good good) {
+    private Answer answer(TokenValidator.Outcome outcome) {
+        if (outcome instanceof TokenValidator.Outcome.Good good) {
             return holder(good.token());
         }
-        return outcome instanceof TokenJudge.Outcome.Unknown ? Answer.UNKNOWN : Answer.NOBODY;
+        return outcome instanceof TokenValidator.Outcome.Unknown ? Answer.UNKNOWN : Answer.NOBODY;
     }
 
     private Answer holder(VerifiedToken token) {

@@ -6,7 +6,7 @@ import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
 import io.weir.node.filter.auth.token.Sessions.SessionClaims;
-import io.weir.node.filter.auth.token.TokenJudge.Outcome;
+import io.weir.node.filter.auth.token.TokenValidator.Outcome;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Replays;
 import io.weir.node.state.Replays.Seen;

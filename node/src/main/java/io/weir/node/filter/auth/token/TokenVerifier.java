@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies the signed tokens of one issuer. A new token is checked on a worker, after waiting for keys if necessary; a
  * cached one costs a hash and a lookup. Thread-safe, never blocks.
  */
-final class TokenVerifier implements TokenJudge {
+final class TokenVerifier implements TokenValidator {
     private static final int REMEMBERED = 32 * 1024;
     private static final int MIN_REMEMBERED = 8;
     private static final int MAX_OF_ISSUER_LENGTH = 256 * 1024;

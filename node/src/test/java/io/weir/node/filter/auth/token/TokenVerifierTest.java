@@ -6,7 +6,7 @@ import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.weir.node.decide.auth.TokenRules;
 import io.weir.node.filter.auth.token.KeySet.PublicKeyParser;
-import io.weir.node.filter.auth.token.TokenJudge.Outcome;
+import io.weir.node.filter.auth.token.TokenValidator.Outcome;
 import io.weir.node.filter.auth.token.TokenVerifier.Jws;
 import io.weir.node.testkit.TestKey;
 import io.weir.policy.api.BoundedWork;
@@ -260,7 +260,7 @@ class TokenVerifierTest {
                         EC.signText(Map.of(), "{\"iss\":\"joe\",\"exp\":" + "9".repeat(500) + "}")),
                 forged("nothing", ""),
                 forged("dots", ".."),
-                forged("too large", EC.sign(with("x", "x".repeat(TokenJudge.MAX_LENGTH)))));
+                forged("too large", EC.sign(with("x", "x".repeat(TokenValidator.MAX_LENGTH)))));
     }
 
     private static Map<String, Object> with(String name, Object value) {

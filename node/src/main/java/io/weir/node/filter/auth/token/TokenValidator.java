@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Validates tokens and caches the results. Thread-safe, never blocks. */
-public interface TokenJudge {
+public interface TokenValidator {
     /** Longer tokens are rejected without parsing. */
     int MAX_LENGTH = 16 * 1024;
 
