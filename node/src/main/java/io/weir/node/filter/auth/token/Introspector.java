@@ -35,7 +35,7 @@ final class Introspector implements TokenValidator {
 
     private static final long QUIET_NANOS = 10_000_000_000L;
 
-    private static final class Refusal extends TokenTable.Entry {
+    private static final class Refusal extends TokenCache.Entry {
         private final long untilSeconds;
         private final Outcome.Bad outcome;
 
@@ -52,8 +52,8 @@ final class Introspector implements TokenValidator {
     private final FetchCounters counters;
     private final TokenRules rules;
     private final long cacheSeconds;
-    private final TokenTable<VerifiedToken> active = new TokenTable<>(REMEMBERED);
-    private final TokenTable<Refusal> inactive = new TokenTable<>(REFUSALS_REMEMBERED);
+    private final TokenCache<VerifiedToken> active = new TokenCache<>(REMEMBERED);
+    private final TokenCache<Refusal> inactive = new TokenCache<>(REFUSALS_REMEMBERED);
     private final Map<ByteBuffer, List<Consumer<Outcome>>> pending = new ConcurrentHashMap<>();
     private final AtomicInteger activeCalls = new AtomicInteger();
     private volatile long quietUntil;

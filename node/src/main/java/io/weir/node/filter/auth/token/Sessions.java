@@ -57,9 +57,9 @@ public final class Sessions {
     /** Binds sealed cookies to this policy. */
     private final String name;
 
-    private final TokenTable<SessionToken> remembered = new TokenTable<>(REMEMBERED);
+    private final TokenCache<SessionToken> remembered = new TokenCache<>(REMEMBERED);
     /** Sessions with hundreds of groups, some 100 KB each. */
-    private final TokenTable<SessionToken> rememberedLong = new TokenTable<>(LONG_REMEMBERED);
+    private final TokenCache<SessionToken> rememberedLong = new TokenCache<>(LONG_REMEMBERED);
 
     /** Retained while a session token or an open connection refers to them. */
     private final Cache<String, SessionToken.Use> uses =
@@ -83,7 +83,7 @@ public final class Sessions {
      * @param hash its SHA-256; copied
      */
     public @Nullable SessionToken open(byte[] hash, byte[] buffer, int start, int end) {
-        TokenTable<SessionToken> table = end - start > MAX_PART_LENGTH ? rememberedLong : remembered;
+        TokenCache<SessionToken> table = end - start > MAX_PART_LENGTH ? rememberedLong : remembered;
         SessionToken known = table.find(hash);
         if (known != null) {
             return known.isValidAt(clock.seconds()) ? known : null;
@@ -103,7 +103,7 @@ public final class Sessions {
     }
 
     @SuppressWarnings("unchecked") // JSON object keys are strings.
-    private @Nullable SessionToken remember(byte[] hash, Map<String, Object> session, TokenTable<SessionToken> table) {
+    private @Nullable SessionToken remember(byte[] hash, Map<String, Object> session, TokenCache<SessionToken> table) {
         if (!(session.get("id") instanceof String id)
                 || !(session.get("started") instanceof Number started)
                 || !(session.get("seen") instanceof Number seen)

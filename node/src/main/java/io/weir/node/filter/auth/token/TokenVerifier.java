@@ -27,7 +27,7 @@ final class TokenVerifier implements TokenValidator {
     private static final long REFUSED_FOR_SECONDS = 60;
 
     /** A token that was rejected under this key set. */
-    private static final class Refusal extends TokenTable.Entry {
+    private static final class Refusal extends TokenCache.Entry {
         private final KeySet keys;
         private final Outcome.Bad outcome;
 
@@ -51,8 +51,8 @@ final class TokenVerifier implements TokenValidator {
     private final BoundedWork workers;
     private final TokenClock clock;
     private final int longest;
-    private final TokenTable<SignedToken> verified;
-    private final TokenTable<Refusal> refused = new TokenTable<>(REFUSALS_REMEMBERED);
+    private final TokenCache<SignedToken> verified;
+    private final TokenCache<Refusal> refused = new TokenCache<>(REFUSALS_REMEMBERED);
 
     /** @param algorithms that may have signed tokens; empty: those that suit the keys */
     TokenVerifier(IssuerKeys source, Set<String> algorithms, TokenRules rules, BoundedWork workers, TokenClock clock) {
@@ -73,7 +73,7 @@ final class TokenVerifier implements TokenValidator {
             int longest,
             int remembered) {
         this.longest = longest;
-        this.verified = new TokenTable<>(remembered);
+        this.verified = new TokenCache<>(remembered);
         this.source = source;
         this.algorithms = algorithms;
         this.rules = rules;

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Map;
 
 /** A verified token with its validity period. Thread-safe. */
-public class VerifiedToken extends TokenTable.Entry {
+public class VerifiedToken extends TokenCache.Entry {
     private final Map<String, Object> claims;
     private final TokenVerdict.Valid times;
     private volatile Seen seen = new Seen(new Object(), new Object(), 0);

@@ -414,7 +414,7 @@ class TokenVerifierTest {
 
     @Test
     void whatIsRememberedIsBounded() {
-        TokenTable<Slot> table = new TokenTable<>(64);
+        TokenCache<Slot> table = new TokenCache<>(64);
         Random random = new Random(5);
         byte[] often = new byte[32];
         random.nextBytes(often);
@@ -432,7 +432,7 @@ class TokenVerifierTest {
         assertThat(kept).as("what is asked for stays longer than what is not").isGreaterThan(50);
     }
 
-    private static final class Slot extends TokenTable.Entry {
+    private static final class Slot extends TokenCache.Entry {
         Slot(byte[] hash) {
             super(hash.clone(), 100);
         }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A bounded, 8-way set-associative cache keyed by a token's SHA-256, with clock eviction. Lookups take no lock and
  * allocate nothing. Concurrent puts may lose an entry, which is then recomputed. Thread-safe.
  */
-final class TokenTable<E extends TokenTable.Entry> {
+final class TokenCache<E extends TokenCache.Entry> {
     private static final int WAYS = 8;
 
     /** A cached result for one token. */
@@ -28,7 +28,7 @@ final class TokenTable<E extends TokenTable.Entry> {
     private final int setMask;
 
     /** @param size a power of two, at least 8 */
-    TokenTable(int size) {
+    TokenCache(int size) {
         places = new AtomicReferenceArray<>(size);
         setMask = size / WAYS - 1;
     }
