@@ -27,12 +27,12 @@ final class CodeExchange {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Credential.Oidc policy;
-    private final TokenVerifier idTokens;
+    private final JwtVerifier idTokens;
     private final ProviderClient calls;
     private final Sessions sessions;
     private volatile boolean warned;
 
-    CodeExchange(Credential.Oidc policy, TokenVerifier idTokens, ProviderClient calls, Sessions sessions) {
+    CodeExchange(Credential.Oidc policy, JwtVerifier idTokens, ProviderClient calls, Sessions sessions) {
         this.policy = policy;
         this.idTokens = idTokens;
         this.calls = calls;

@@ -111,7 +111,7 @@ public final class IdentityProviders implements ProviderCounters {
         KeySource source = source(jwt.issuer(), jwt.keys());
         source.keys();
         return validators.get(
-                jwt, any -> new TokenVerifier(source, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock));
+                jwt, any -> new JwtVerifier(source, new HashSet<>(jwt.algorithms()), rules(jwt), work, clock));
     }
 
     /**
@@ -139,10 +139,10 @@ public final class IdentityProviders implements ProviderCounters {
         source.keys();
         return logins.get(oidc, any -> {
             TokenRules rules = new TokenRules(oidc.issuer(), Set.of(oidc.clientId()), Map.of(), LEEWAY_SECONDS, 0, "");
-            TokenVerifier idTokens = TokenVerifier.ofIssuer(source, rules, work, clock);
+            JwtVerifier idTokens = JwtVerifier.ofIssuer(source, rules, work, clock);
             TokenRules logout = new TokenRules(
                     oidc.issuer(), Set.of(oidc.clientId()), Map.of(), LEEWAY_SECONDS, MAX_LOGOUT_AGE_SECONDS, "");
-            TokenVerifier logoutTokens = TokenVerifier.ofIssuer(source, logout, work, clock);
+            JwtVerifier logoutTokens = JwtVerifier.ofIssuer(source, logout, work, clock);
             return new LoginFlow(oidc, source, idTokens, logoutTokens, providerCalls, sealing, ends, clock);
         });
     }

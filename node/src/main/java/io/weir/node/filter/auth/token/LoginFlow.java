@@ -102,7 +102,7 @@ public final class LoginFlow {
     LoginFlow(
             Credential.Oidc policy,
             KeySource source,
-            TokenVerifier idTokens,
+            JwtVerifier idTokens,
             TokenValidator logoutTokens,
             ProviderClient calls,
             Sealing sealing,

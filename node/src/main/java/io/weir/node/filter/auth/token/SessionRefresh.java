@@ -70,7 +70,7 @@ final class SessionRefresh {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRefresh.class);
 
     private final Credential.Oidc policy;
-    private final TokenVerifier idTokens;
+    private final JwtVerifier idTokens;
     private final ProviderClient calls;
     private final Sessions sessions;
     private final Supplier<Optional<ProviderMetadata>> provider;
@@ -86,7 +86,7 @@ final class SessionRefresh {
     /** @param ended is given each session that the issuer ends */
     SessionRefresh(
             Credential.Oidc policy,
-            TokenVerifier idTokens,
+            JwtVerifier idTokens,
             ProviderClient calls,
             Sessions sessions,
             Supplier<Optional<ProviderMetadata>> provider,

@@ -8,7 +8,7 @@ import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
-import io.weir.node.filter.auth.token.TokenVerifier.Jws;
+import io.weir.node.filter.auth.token.JwtVerifier.Jws;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.Signature;

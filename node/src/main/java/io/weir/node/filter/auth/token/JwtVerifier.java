@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Verifies the signed tokens of one issuer. A new token is checked on a worker, after waiting for keys if necessary; a
  * cached one costs a hash and a lookup. Thread-safe, never blocks.
  */
-final class TokenVerifier implements TokenValidator {
+final class JwtVerifier implements TokenValidator {
     private static final int REMEMBERED = 32 * 1024;
     private static final int MIN_REMEMBERED = 8;
     private static final int MAX_OF_ISSUER_LENGTH = 256 * 1024;
@@ -55,16 +55,16 @@ final class TokenVerifier implements TokenValidator {
     private final TokenCache<Refusal> refused = new TokenCache<>(REFUSALS_REMEMBERED);
 
     /** @param algorithms that may have signed tokens; empty: those that suit the keys */
-    TokenVerifier(IssuerKeys source, Set<String> algorithms, TokenRules rules, BoundedWork workers, TokenClock clock) {
+    JwtVerifier(IssuerKeys source, Set<String> algorithms, TokenRules rules, BoundedWork workers, TokenClock clock) {
         this(source, algorithms, rules, workers, clock, MAX_LENGTH, REMEMBERED);
     }
 
     /** For tokens received directly from the issuer, which may be long and are used once. */
-    static TokenVerifier ofIssuer(IssuerKeys source, TokenRules rules, BoundedWork workers, TokenClock clock) {
-        return new TokenVerifier(source, Set.of(), rules, workers, clock, MAX_OF_ISSUER_LENGTH, MIN_REMEMBERED);
+    static JwtVerifier ofIssuer(IssuerKeys source, TokenRules rules, BoundedWork workers, TokenClock clock) {
+        return new JwtVerifier(source, Set.of(), rules, workers, clock, MAX_OF_ISSUER_LENGTH, MIN_REMEMBERED);
     }
 
-    private TokenVerifier(
+    private JwtVerifier(
             IssuerKeys source,
             Set<String> algorithms,
             TokenRules rules,

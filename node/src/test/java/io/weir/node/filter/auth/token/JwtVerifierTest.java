@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.weir.node.decide.auth.TokenRules;
+import io.weir.node.filter.auth.token.JwtVerifier.Jws;
 import io.weir.node.filter.auth.token.KeySet.PublicKeyParser;
 import io.weir.node.filter.auth.token.TokenValidator.Outcome;
-import io.weir.node.filter.auth.token.TokenVerifier.Jws;
 import io.weir.node.testkit.TestKey;
 import io.weir.policy.api.BoundedWork;
 import io.weir.protocol.hash.Sha256;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class TokenVerifierTest {
+class JwtVerifierTest {
     private static final TestKey EC = TestKey.of("ES256", "ec");
     private static final TestKey RSA = TestKey.of("RS256", "rsa");
     private static final TestKey ED = TestKey.of("EdDSA", "ed");
@@ -65,7 +65,7 @@ class TokenVerifierTest {
         }
     }
 
-    private TokenVerifier verifier(KeySet keys, TokenRules rules, String... algorithms) {
+    private JwtVerifier verifier(KeySet keys, TokenRules rules, String... algorithms) {
         BoundedWork work = new BoundedWork(
                 task -> {
                     worked.incrementAndGet();
@@ -73,7 +73,7 @@ class TokenVerifierTest {
                 },
                 1,
                 10);
-        return new TokenVerifier(new Fixed(keys), Set.of(algorithms), rules, work, clock);
+        return new JwtVerifier(new Fixed(keys), Set.of(algorithms), rules, work, clock);
     }
 
     private static TokenRules joe() {
@@ -97,7 +97,7 @@ class TokenVerifierTest {
         return new HashMap<>(Map.of("iss", "joe", "exp", 1_300_819_380));
     }
 
-    private static Outcome verify(TokenVerifier verifier, String token) {
+    private static Outcome verify(JwtVerifier verifier, String token) {
         byte[] bytes = token.getBytes(StandardCharsets.ISO_8859_1);
         CompletableFuture<Outcome> later = new CompletableFuture<>();
         Outcome now = verifier.verify(Sha256.of(bytes), bytes, Runnable::run, later::complete);
@@ -145,7 +145,7 @@ class TokenVerifierTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("examples")
     void theExamplesOfTheStandardAreGoodUntilTheyEnd(String name, KeySet keys, String token) {
-        TokenVerifier verifier = verifier(keys, joe());
+        JwtVerifier verifier = verifier(keys, joe());
         seconds.set(1_300_819_379);
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
         seconds.set(1_300_819_380);
@@ -276,7 +276,7 @@ class TokenVerifierTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("forgeries")
     void aForgeryIsRefusedAndStaysSo(String reason, String token) {
-        TokenVerifier verifier = verifier(jwks(EC.jwk(), RSA.jwk(), ED.jwk()), joe());
+        JwtVerifier verifier = verifier(jwks(EC.jwk(), RSA.jwk(), ED.jwk()), joe());
         assertThat(verify(verifier, token)).as(reason).isInstanceOf(Outcome.Bad.class);
         assertThat(verify(verifier, token)).as(reason).isInstanceOf(Outcome.Bad.class);
         assertThat(verifier.cached(Sha256.of(token.getBytes(StandardCharsets.ISO_8859_1))))
@@ -286,7 +286,7 @@ class TokenVerifierTest {
 
     @Test
     void noTokenThatDiffersInOneCharacterOrSoIsGood() {
-        TokenVerifier verifier = verifier(jwks(EC.jwk(), RSA.jwk(), ED.jwk()), joe());
+        JwtVerifier verifier = verifier(jwks(EC.jwk(), RSA.jwk(), ED.jwk()), joe());
         for (long seed = 1; seed <= 3; seed++) {
             Random random = new Random(seed);
             String good = List.of(EC, RSA, ED).get((int) seed - 1).sign(claims());
@@ -318,7 +318,7 @@ class TokenVerifierTest {
     @Test
     void aTokenWithoutAKeysNameIsTriedWithAllKeysThatSuit() {
         TestKey other = TestKey.of("ES256", "other");
-        TokenVerifier verifier = verifier(jwks(other.jwk(), EC.jwk(), RSA.jwk()), joe());
+        JwtVerifier verifier = verifier(jwks(other.jwk(), EC.jwk(), RSA.jwk()), joe());
         String nameless = EC.signParts("{\"alg\":\"ES256\"}", JSONObjectUtils.toJSONString(claims()));
         assertThat(read(nameless.split("\\.")[0])).doesNotContain("kid");
         assertThat(verify(verifier, nameless)).isInstanceOf(Outcome.Good.class);
@@ -343,7 +343,7 @@ class TokenVerifierTest {
                 return false;
             }
         };
-        TokenVerifier verifier = new TokenVerifier(keys, Set.of(), joe(), new BoundedWork(Runnable::run, 1, 9), clock);
+        JwtVerifier verifier = new JwtVerifier(keys, Set.of(), joe(), new BoundedWork(Runnable::run, 1, 9), clock);
         String token = EC.sign(claims());
         byte[] hash = Sha256.of(token.getBytes(StandardCharsets.US_ASCII));
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Good.class);
@@ -382,7 +382,7 @@ class TokenVerifierTest {
                 return false; // somebody has just searched for another key
             }
         };
-        TokenVerifier verifier = new TokenVerifier(keys, Set.of(), joe(), new BoundedWork(Runnable::run, 1, 9), clock);
+        JwtVerifier verifier = new JwtVerifier(keys, Set.of(), joe(), new BoundedWork(Runnable::run, 1, 9), clock);
         assertThat(verify(verifier, EC.sign(with("iat", 1_300_819_001)))).isEqualTo(Outcome.UNKNOWN);
         assertThat(verify(verifier, EC.sign(with("iat", 1_300_819_000)))).isInstanceOf(Outcome.Bad.class);
         assertThat(verify(verifier, EC.sign(claims()))).isInstanceOf(Outcome.Bad.class);
@@ -393,7 +393,7 @@ class TokenVerifierTest {
 
     @Test
     void aTokenThatBeginsLaterIsGoodThen() {
-        TokenVerifier verifier = verifier(jwks(EC.jwk()), joe());
+        JwtVerifier verifier = verifier(jwks(EC.jwk()), joe());
         String token = EC.sign(with("nbf", 1_300_819_100));
         assertThat(verify(verifier, token)).isInstanceOf(Outcome.Bad.class);
         seconds.set(1_300_819_100);
@@ -403,7 +403,7 @@ class TokenVerifierTest {
     @Test
     void withTooMuchToDoNothingIsSaidAboutAToken() {
         BoundedWork full = new BoundedWork(task -> {}, 1, 2);
-        TokenVerifier verifier = new TokenVerifier(new Fixed(jwks(EC.jwk())), Set.of(), joe(), full, clock);
+        JwtVerifier verifier = new JwtVerifier(new Fixed(jwks(EC.jwk())), Set.of(), joe(), full, clock);
         UnaryOperator<String> ask = subject -> {
             byte[] token = EC.sign(with("sub", subject)).getBytes(StandardCharsets.US_ASCII);
             return String.valueOf(verifier.verify(Sha256.of(token), token, Runnable::run, outcome -> {}));
