@@ -277,7 +277,7 @@ public final class IdentityProviders implements ProviderCounters {
         }
 
         private static KeySet shared(byte[] text) throws IOException {
-            VerifyingKey key = VerifyingKey.ofSecret(SecretText.trimmed(text));
+            JwsKey key = JwsKey.ofSecret(SecretText.trimmed(text));
             if (key == null) {
                 throw new IOException("a shared secret needs at least 32 bytes");
             }

@@ -120,7 +120,7 @@ final class JwtVerifier implements TokenValidator {
             boolean waits = mayAwait && source.await(question.loop, () -> again(question, false, maySearch));
             return waits ? null : Outcome.UNKNOWN;
         }
-        List<VerifyingKey> candidates = keys.candidates(token.kid(), token.algorithm(), algorithms);
+        List<JwsKey> candidates = keys.candidates(token.kid(), token.algorithm(), algorithms);
         if (candidates.isEmpty()) {
             boolean waits = maySearch
                     && keys.misses(token.kid())
@@ -131,7 +131,7 @@ final class JwtVerifier implements TokenValidator {
             boolean changed = maySearch && !keys.equals(source.keys());
             return changed ? attempt(question, mayAwait, false) : withoutKey(token, keys);
         }
-        if (candidates.stream().allMatch(VerifyingKey::isQuick)) {
+        if (candidates.stream().allMatch(JwsKey::isQuick)) {
             return decide(question, keys, candidates);
         }
         boolean taken = workers.take(() -> {
@@ -158,9 +158,9 @@ final class JwtVerifier implements TokenValidator {
         }
     }
 
-    private Outcome decide(PendingVerification question, KeySet keys, List<VerifyingKey> candidates) {
+    private Outcome decide(PendingVerification question, KeySet keys, List<JwsKey> candidates) {
         long now = clock.seconds();
-        for (VerifyingKey key : candidates) {
+        for (JwsKey key : candidates) {
             if (key.verify(question.token)) {
                 return judge(question, keys, key, now);
             }
@@ -168,7 +168,7 @@ final class JwtVerifier implements TokenValidator {
         return reject(question, keys, now, DenialReason.TOKEN_SIGNATURE);
     }
 
-    private Outcome judge(PendingVerification question, KeySet keys, VerifyingKey key, long now) {
+    private Outcome judge(PendingVerification question, KeySet keys, JwsKey key, long now) {
         Map<String, Object> claims = StrictJson.object(question.token.payload());
         if (claims == null) {
             return reject(question, keys, now, DenialReason.TOKEN_MALFORMED);
@@ -198,11 +198,11 @@ final class JwtVerifier implements TokenValidator {
 
     /** A token with a verified signature. Thread-safe. */
     private static final class SignedToken extends VerifiedToken {
-        private final VerifyingKey key;
+        private final JwsKey key;
         /** The last key set known to contain the key. */
         private volatile KeySet keys;
 
-        SignedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times, VerifyingKey key, KeySet keys) {
+        SignedToken(byte[] hash, Map<String, Object> claims, TokenVerdict.Valid times, JwsKey key, KeySet keys) {
             super(hash, claims, times);
             this.key = key;
             this.keys = keys;

@@ -28,7 +28,7 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of an issuer, as published at one time. Immutable. */
-record KeySet(List<VerifyingKey> keys) {
+record KeySet(List<JwsKey> keys) {
     /** Limit on the keys tried for a token without a key id. */
     private static final int MAX_TRIED = 4;
 
@@ -37,12 +37,12 @@ record KeySet(List<VerifyingKey> keys) {
     }
 
     /** The keys that may have signed such a token; {@code allowed} are the algorithms of the policy, empty for all. */
-    List<VerifyingKey> candidates(String kid, String algorithm, Set<String> allowed) {
-        List<VerifyingKey> found = new ArrayList<>(2);
+    List<JwsKey> candidates(String kid, String algorithm, Set<String> allowed) {
+        List<JwsKey> found = new ArrayList<>(2);
         if (!allowed.isEmpty() && !allowed.contains(algorithm)) {
             return found;
         }
-        for (VerifyingKey key : keys) {
+        for (JwsKey key : keys) {
             if (found.size() < MAX_TRIED && key.suits(kid, algorithm)) {
                 found.add(key);
             }
@@ -55,7 +55,7 @@ record KeySet(List<VerifyingKey> keys) {
         return !kid.isEmpty() && keys.stream().noneMatch(key -> key.isNamed(kid));
     }
 
-    boolean contains(VerifyingKey key) {
+    boolean contains(JwsKey key) {
         return keys.contains(key);
     }
 
@@ -68,7 +68,7 @@ record KeySet(List<VerifyingKey> keys) {
         /** @throws IOException if the format is unknown or no key is usable; the message never contains the text */
         static KeySet read(byte[] text) throws IOException {
             String start = new String(text, 0, Math.min(text.length, 4096), StandardCharsets.US_ASCII);
-            List<VerifyingKey> keys = start.contains("-----BEGIN ") ? pem(text) : jwkSet(text);
+            List<JwsKey> keys = start.contains("-----BEGIN ") ? pem(text) : jwkSet(text);
             if (keys.isEmpty()) {
                 throw new IOException("it contains no usable key");
             }
@@ -76,14 +76,14 @@ record KeySet(List<VerifyingKey> keys) {
         }
 
         /** Skips weak, private, encryption-only and unknown keys, as §5 requires. */
-        private static List<VerifyingKey> jwkSet(byte[] text) throws IOException {
+        private static List<JwsKey> jwkSet(byte[] text) throws IOException {
             Map<String, Object> set = StrictJson.object(text);
             if (set == null || !(set.get("keys") instanceof List<?> list)) {
                 throw new IOException("it is neither a JWK set nor PEM");
             }
-            List<VerifyingKey> keys = new ArrayList<>();
+            List<JwsKey> keys = new ArrayList<>();
             for (Object item : list.subList(0, Math.min(list.size(), MAX_KEYS))) {
-                VerifyingKey key = item instanceof Map<?, ?> map ? jwk(map) : null;
+                JwsKey key = item instanceof Map<?, ?> map ? jwk(map) : null;
                 if (key != null) {
                     keys.add(key);
                 }
@@ -92,14 +92,14 @@ record KeySet(List<VerifyingKey> keys) {
         }
 
         @SuppressWarnings("unchecked") // JSON object keys are strings.
-        private static @Nullable VerifyingKey jwk(Map<?, ?> map) {
+        private static @Nullable JwsKey jwk(Map<?, ?> map) {
             try {
                 JWK jwk = JWK.parse((Map<String, Object>) map);
                 PublicKey key = isForSignatures(jwk) ? publicKey(jwk) : null;
                 String kid = jwk.getKeyID() == null ? "" : jwk.getKeyID();
                 String only =
                         jwk.getAlgorithm() == null ? null : jwk.getAlgorithm().getName();
-                return key == null ? null : VerifyingKey.of(key, kid, only);
+                return key == null ? null : JwsKey.of(key, kid, only);
             } catch (ParseException
                     | JOSEException
                     | GeneralSecurityException
@@ -135,16 +135,14 @@ record KeySet(List<VerifyingKey> keys) {
             return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
         }
 
-        private static List<VerifyingKey> pem(byte[] text) throws IOException {
-            List<VerifyingKey> keys = new ArrayList<>();
+        private static List<JwsKey> pem(byte[] text) throws IOException {
+            List<JwsKey> keys = new ArrayList<>();
             try (PEMParser parser = new PEMParser(new StringReader(new String(text, StandardCharsets.US_ASCII)))) {
                 for (Object item = parser.readObject(); item != null; item = parser.readObject()) {
                     SubjectPublicKeyInfo info = item instanceof X509CertificateHolder certificate
                             ? certificate.getSubjectPublicKeyInfo()
                             : item instanceof SubjectPublicKeyInfo key ? key : null;
-                    VerifyingKey key = info == null
-                            ? null
-                            : VerifyingKey.of(new JcaPEMKeyConverter().getPublicKey(info), "", null);
+                    JwsKey key = info == null ? null : JwsKey.of(new JcaPEMKeyConverter().getPublicKey(info), "", null);
                     if (key != null && keys.size() < MAX_KEYS) {
                         keys.add(key);
                     }

@@ -90,7 +90,7 @@ class JwtVerifierTest {
     }
 
     private static KeySet shared(byte[] secret) {
-        return new KeySet(List.of(Objects.requireNonNull(VerifyingKey.ofSecret(secret))));
+        return new KeySet(List.of(Objects.requireNonNull(JwsKey.ofSecret(secret))));
     }
 
     private static Map<String, Object> claims() {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A verification key bound to its algorithms (RFC 8725 §3.1). The token cannot choose another, so a public key is never
  * used as an HMAC secret. Immutable, thread-safe.
  */
-final class VerifyingKey {
+final class JwsKey {
     static final Set<String> RSA = Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512");
     private static final int MIN_RSA_BITS = 2048;
     private static final int MIN_SECRET_LENGTH = 32;
@@ -39,7 +39,7 @@ final class VerifyingKey {
         boolean verify(Jws token) throws JOSEException, GeneralSecurityException;
     }
 
-    private VerifyingKey(String kid, Set<String> algorithms, byte[] material, Check check, boolean quick) {
+    private JwsKey(String kid, Set<String> algorithms, byte[] material, Check check, boolean quick) {
         this.kid = kid;
         this.algorithms = algorithms;
         this.material = material;
@@ -52,7 +52,7 @@ final class VerifyingKey {
      * @param only the algorithm it is published for; null for all that suit its type
      * @return null if the key is too weak or of an unsupported type
      */
-    static @Nullable VerifyingKey of(PublicKey key, String kid, @Nullable String only) {
+    static @Nullable JwsKey of(PublicKey key, String kid, @Nullable String only) {
         if (key instanceof RSAPublicKey rsa) {
             boolean strong = rsa.getModulus().bitLength() >= MIN_RSA_BITS;
             return strong ? of(kid, allowed(RSA, only), key, new RSASSAVerifier(rsa)) : null;
@@ -68,7 +68,7 @@ final class VerifyingKey {
             Set<String> names = allowed(Set.of("EdDSA", "Ed25519"), only);
             return names.isEmpty()
                     ? null
-                    : new VerifyingKey(kid, names, key.getEncoded(), token -> verifyEd25519(ed, token), false);
+                    : new JwsKey(kid, names, key.getEncoded(), token -> verifyEd25519(ed, token), false);
         }
         return null;
     }
@@ -81,14 +81,14 @@ final class VerifyingKey {
         }
     }
 
-    private static @Nullable VerifyingKey of(String kid, Set<String> algorithms, PublicKey key, JWSVerifier verifier) {
+    private static @Nullable JwsKey of(String kid, Set<String> algorithms, PublicKey key, JWSVerifier verifier) {
         return algorithms.isEmpty()
                 ? null
-                : new VerifyingKey(kid, algorithms, key.getEncoded(), token -> verify(verifier, token), false);
+                : new JwsKey(kid, algorithms, key.getEncoded(), token -> verify(verifier, token), false);
     }
 
     /** @return null when it is shorter than 32 bytes (RFC 7518 §3.2) */
-    static @Nullable VerifyingKey ofSecret(byte[] secret) {
+    static @Nullable JwsKey ofSecret(byte[] secret) {
         if (secret.length < MIN_SECRET_LENGTH) {
             return null;
         }
@@ -101,7 +101,7 @@ final class VerifyingKey {
         }
         try {
             MACVerifier verifier = new MACVerifier(secret);
-            return new VerifyingKey("", algorithms, secret.clone(), token -> verify(verifier, token), true);
+            return new JwsKey("", algorithms, secret.clone(), token -> verify(verifier, token), true);
         } catch (JOSEException e) {
             throw new IllegalStateException("the validated key has an unsupported length", e);
         }
@@ -149,7 +149,7 @@ final class VerifyingKey {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof VerifyingKey that
+        return other instanceof JwsKey that
                 && kid.equals(that.kid)
                 && algorithms.equals(that.algorithms)
                 && Arrays.equals(material, that.material);
