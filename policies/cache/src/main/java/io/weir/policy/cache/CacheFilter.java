@@ -243,7 +243,7 @@ public final class CacheFilter implements Filter {
 
         @Override
         public void given(String word) {
-            Arriving arriving = flight.arriving();
+            ArrivingResponse arriving = flight.arriving();
             if (arriving != null && !asked.needsAll() && arriving.fits(asked, exchange.head())) {
                 StoredAnswers.fromPeer(exchange, arriving, why, word);
                 exchange.resume(Outcome.ANSWERED);
@@ -274,7 +274,7 @@ public final class CacheFilter implements Filter {
             waitOn(exchange, asked, flight, waits, why);
             return;
         }
-        Arriving arriving = store.begun(flight, asked.needsAll());
+        ArrivingResponse arriving = store.begun(flight, asked.needsAll());
         if (arriving != null && arriving.fits(asked, exchange.head())) {
             store.figures.hits.increment();
             StoredAnswers.serve(exchange, arriving, why);

@@ -398,8 +398,8 @@ final class CacheStore {
 
     /** The streaming response, if new requests may use it. Otherwise null, and the fetch takes no more waiters. */
     @Nullable
-    Arriving begun(Flight flight, boolean forAll) {
-        Arriving arriving = flight.arriving();
+    ArrivingResponse begun(Flight flight, boolean forAll) {
+        ArrivingResponse arriving = flight.arriving();
         if (arriving == null || forAll || flight.isOutdated() || isPurged(arriving.entry())) {
             retire(flight);
             return null;

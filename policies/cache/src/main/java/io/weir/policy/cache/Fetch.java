@@ -135,7 +135,7 @@ final class Fetch implements AnswerWatch {
         if (own != null && length >= 0) {
             store.differs(asked, arrived.vary(), own, context.head());
             Stored begun = entry(arrived, length, StoredBody.NONE, arrived.field("age"));
-            own.open(Arriving.of(store, asked, context.head(), begun, filling.growing()));
+            own.open(ArrivingResponse.of(store, asked, context.head(), begun, filling.growing()));
         }
     }
 

@@ -26,7 +26,7 @@ final class Flight {
     private final Place place;
     private final Set<Waiter> waiters = new LinkedHashSet<>(4);
     private boolean over;
-    private volatile @Nullable Arriving arriving;
+    private volatile @Nullable ArrivingResponse arriving;
     private volatile boolean outdated;
     private volatile String asking = "";
     private volatile String variantKey = "";
@@ -166,12 +166,12 @@ final class Flight {
 
     /** The arriving response; null if it has not started or cannot be shared until complete. */
     @Nullable
-    Arriving arriving() {
+    ArrivingResponse arriving() {
         return arriving;
     }
 
     /** Makes the arriving response available to waiters. */
-    void open(Arriving begun) {
+    void open(ArrivingResponse begun) {
         List<Waiter> told = new ArrayList<>();
         synchronized (this) {
             arriving = begun;

@@ -175,7 +175,7 @@ public final class PeerDoor implements Filter {
         if (store.isUnderWay(flight, whole)) {
             return answer(exchange, question, waits);
         }
-        Arriving arriving = store.begun(flight, whole);
+        ArrivingResponse arriving = store.begun(flight, whole);
         return arriving != null && arriving.fits(question.asked, exchange.head())
                 ? give(exchange, store, arriving)
                 : answer(exchange, question, waits + 1);
@@ -192,7 +192,7 @@ public final class PeerDoor implements Filter {
         return Outcome.ANSWERED;
     }
 
-    private static Outcome give(FilterContext exchange, CacheStore store, Arriving arriving) {
+    private static Outcome give(FilterContext exchange, CacheStore store, ArrivingResponse arriving) {
         store.figures.peerServed.increment();
         tell(exchange, PeerWords.LIVE, store.outlived(arriving.entry()), arriving.entry());
         exchange.response().serve(arriving.forPeer());

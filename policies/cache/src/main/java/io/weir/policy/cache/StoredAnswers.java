@@ -67,7 +67,7 @@ final class StoredAnswers {
     }
 
     /** Serves a response that is still arriving. */
-    static void serve(FilterContext exchange, Arriving arriving, String why) {
+    static void serve(FilterContext exchange, ArrivingResponse arriving, String why) {
         said(exchange, arriving.entry(), why);
         exchange.log().cache("hit");
         exchange.response().serve(arriving.forClient());
@@ -83,7 +83,7 @@ final class StoredAnswers {
     }
 
     /** Serves a response that is arriving from a peer. */
-    static void fromPeer(FilterContext exchange, Arriving arriving, String why, String word) {
+    static void fromPeer(FilterContext exchange, ArrivingResponse arriving, String why, String word) {
         age(exchange, arriving.entry());
         CacheStatus.peer(exchange, why, arriving.entry().head().status(), word);
         exchange.log().cache("peer");

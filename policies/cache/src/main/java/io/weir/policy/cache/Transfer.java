@@ -129,7 +129,7 @@ final class Transfer implements PeerAnswer {
             head = plain;
             store.differs(asked, plain.vary(), flight, selecting);
             Stored begun = entry(plain, length(plain), StoredBody.NONE);
-            flight.open(Arriving.of(store, asked, selecting, begun, filling.growing()));
+            flight.open(ArrivingResponse.of(store, asked, selecting, begun, filling.growing()));
             told.coming(word);
         } else {
             over = true;

@@ -21,12 +21,12 @@ import java.util.function.Consumer;
  * @param variant their values in the originating request
  * @param lasting the body for this node's clients
  */
-record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String variant, LastingBody lasting) {
+record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, String variant, LastingBody lasting) {
     /** @param head the originating request */
-    static Arriving of(CacheStore store, Asked asked, RequestHead head, Stored entry, GrowingBody body) {
+    static ArrivingResponse of(CacheStore store, Asked asked, RequestHead head, Stored entry, GrowingBody body) {
         List<FieldName> vary = entry.head().vary().stream().map(FieldName::of).toList();
         Rest.Wanted wanted = new Rest.Wanted(store, asked.whole(), entry, body.length());
-        return new Arriving(entry, body, vary, Variants.values(vary, head), new LastingBody(wanted, body));
+        return new ArrivingResponse(entry, body, vary, Variants.values(vary, head), new LastingBody(wanted, body));
     }
 
     /** Whether it also satisfies this request. */
@@ -216,7 +216,7 @@ record Arriving(Stored entry, GrowingBody body, List<FieldName> vary, String var
             if (wanted.store.isUnderWay(flight, false)) {
                 return look(looks);
             }
-            Arriving arriving = wanted.store.begun(flight, false);
+            ArrivingResponse arriving = wanted.store.begun(flight, false);
             if (arriving == null || arriving.body().isCut() || !arriving.isFor(exchange.head())) {
                 return look(looks + 1);
             }
