@@ -47,28 +47,28 @@ import org.slf4j.LoggerFactory;
  * caused by unsafe methods. Thread-safe.
  */
 public final class ClusterPeers implements PeerBook {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(300);
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofMillis(300);
     private static final Duration ASK_BOUND = Duration.ofSeconds(2);
     private static final String WIRE = "weir-peers-wire";
     private static final int TOKEN_BYTES = 32;
 
     private final ActorSystem<?> system;
     private final Executor blocking;
-    private final Changes changes;
+    private final InvalidationBatcher changes;
     private final String token;
     private final Map<UniqueAddress, PeerPlan> known = new HashMap<>();
     private final Set<UniqueAddress> asked = new HashSet<>();
-    private volatile @Nullable Door door;
+    private volatile @Nullable LocalListener listener;
     private volatile Circle circle = Circle.ALONE;
     private volatile Map<String, PeerPlan> plans = Map.of();
 
     /** Available once the peer listener is open. */
-    private record Door(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {}
+    private record LocalListener(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {}
 
     private ClusterPeers(ActorSystem<?> system, Caches caches) {
         this.system = system;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        this.changes = new Changes(system, this::tell);
+        this.changes = new InvalidationBatcher(system, this::broadcast);
         byte[] bytes = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(bytes);
         token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
@@ -90,7 +90,7 @@ public final class ClusterPeers implements PeerBook {
 
     private void received(PeerMessage message, Caches caches) {
         if (message instanceof Where where) {
-            Door open = door;
+            LocalListener open = listener;
             if (open != null) {
                 where.replyTo().tell(new There(open.port, token));
             }
@@ -106,11 +106,12 @@ public final class ClusterPeers implements PeerBook {
      * @param tls by host; empty for plaintext
      */
     public void open(int port, EndpointStatuses statuses, Function<String, Optional<BackendTls>> tls) {
-        door = new Door(port, statuses, tls);
-        system.scheduler().scheduleWithFixedDelay(Duration.ZERO, LOOK_EVERY, this::look, system.executionContext());
+        listener = new LocalListener(port, statuses, tls);
+        system.scheduler()
+                .scheduleWithFixedDelay(Duration.ZERO, DISCOVERY_INTERVAL, this::discover, system.executionContext());
     }
 
-    private synchronized void look() {
+    private synchronized void discover() {
         Cluster cluster = Cluster.get(system);
         Member self = cluster.selfMember();
         Set<Member> unreachable = cluster.state().getUnreachable();
@@ -141,12 +142,12 @@ public final class ClusterPeers implements PeerBook {
 
     private void ask(UniqueAddress member) {
         AskPattern.ask(wire(member.address()), Where::new, ASK_BOUND, system.scheduler())
-                .whenCompleteAsync((there, failure) -> answered(member, there), blocking);
+                .whenCompleteAsync((there, failure) -> onReply(member, there), blocking);
     }
 
     /** Blocks while it looks up the host. */
-    private void answered(UniqueAddress member, @Nullable There there) {
-        Door open = door;
+    private void onReply(UniqueAddress member, @Nullable There there) {
+        LocalListener open = listener;
         PeerPlan plan = null;
         if (there != null && open != null) {
             String host = member.address().host().get();
@@ -165,7 +166,7 @@ public final class ClusterPeers implements PeerBook {
         }
     }
 
-    private void tell(List<String> urls) {
+    private void broadcast(List<String> urls) {
         Cluster cluster = Cluster.get(system);
         Changed changed = new Changed(urls);
         for (Member member : cluster.state().getMembers()) {
@@ -202,8 +203,8 @@ public final class ClusterPeers implements PeerBook {
      * Briefly batches invalidations caused by unsafe methods. Overflow is dropped, as RFC 9111 §4.4 allows.
      * Thread-safe, never blocks.
      */
-    private static final class Changes {
-        private static final Logger LOG = LoggerFactory.getLogger(Changes.class);
+    private static final class InvalidationBatcher {
+        private static final Logger LOG = LoggerFactory.getLogger(InvalidationBatcher.class);
         private static final Duration GATHERED = Duration.ofMillis(2);
         private static final int MAX_WAITING = 4096;
         private static final int MAX_CHARS = 32 * 1024;
@@ -215,7 +216,7 @@ public final class ClusterPeers implements PeerBook {
         private final AtomicBoolean telling = new AtomicBoolean();
         private final AtomicBoolean warned = new AtomicBoolean();
 
-        Changes(ActorSystem<?> system, Consumer<List<String>> tell) {
+        InvalidationBatcher(ActorSystem<?> system, Consumer<List<String>> tell) {
             this.system = system;
             this.tell = tell;
         }

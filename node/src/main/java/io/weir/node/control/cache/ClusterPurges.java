@@ -32,7 +32,7 @@ public final class ClusterPurges implements PurgeDesk {
     private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
 
     /** A node absent this long has been removed from the cluster and returns with empty caches. */
-    private static final Duration KEPT = Duration.ofMinutes(10);
+    private static final Duration RETENTION = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPurges.class);
 
@@ -82,7 +82,7 @@ public final class ClusterPurges implements PurgeDesk {
     private void forgetOld(ActorSystem<?> system) {
         Cluster cluster = Cluster.get(system);
         if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
-            Instant before = Instant.now().minus(KEPT);
+            Instant before = Instant.now().minus(RETENTION);
             List<String> old = known.entrySet().stream()
                     .filter(entry -> entry.getValue().isBefore(before))
                     .map(Map.Entry::getKey)

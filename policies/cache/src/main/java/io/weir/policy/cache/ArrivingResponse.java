@@ -21,12 +21,13 @@ import java.util.function.Consumer;
  * @param variant their values in the originating request
  * @param lasting the body for this node's clients
  */
-record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, String variant, LastingBody lasting) {
+record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, String variant, ResumableBody lasting) {
     /** @param head the originating request */
     static ArrivingResponse of(CacheStore store, Asked asked, RequestHead head, Stored entry, GrowingBody body) {
         List<FieldName> vary = entry.head().vary().stream().map(FieldName::of).toList();
-        Rest.Wanted wanted = new Rest.Wanted(store, asked.whole(), entry, body.length());
-        return new ArrivingResponse(entry, body, vary, Variants.values(vary, head), new LastingBody(wanted, body));
+        ResumeFetch.ResumeTarget wanted =
+                new ResumeFetch.ResumeTarget(store, asked.unconditional(), entry, body.length());
+        return new ArrivingResponse(entry, body, vary, Variants.values(vary, head), new ResumableBody(wanted, body));
     }
 
     /** Whether it also satisfies this request. */
@@ -50,20 +51,20 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
 
     /**
      * A growing body read by this node's clients. If its source fails, all readers continue from the one that {@link
-     * Rest} finds. Thread-safe.
+     * ResumeFetch} finds. Thread-safe.
      */
-    private static final class LastingBody implements LiveAnswer.Body {
+    private static final class ResumableBody implements LiveAnswer.Body {
         /** Gives up after repeated interruptions. */
         private static final int MAX_SOURCES = 4;
 
-        private final Rest.Wanted wanted;
+        private final ResumeFetch.ResumeTarget wanted;
         private final List<Runnable> waiting = new ArrayList<>(2);
         private GrowingBody source;
         private int sources = 1;
         private int reading;
         private boolean searching;
 
-        LastingBody(Rest.Wanted wanted, GrowingBody source) {
+        ResumableBody(ResumeFetch.ResumeTarget wanted, GrowingBody source) {
             this.wanted = wanted;
             this.source = source;
         }
@@ -124,12 +125,12 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
                 sources++;
                 searching = true;
             }
-            Rest.search(wanted, reader, this::goOn);
+            ResumeFetch.search(wanted, reader, this::resume);
             return true;
         }
 
         /** @param found the same body from its first byte; empty if there is none */
-        private void goOn(Optional<GrowingBody> found) {
+        private void resume(Optional<GrowingBody> found) {
             List<Runnable> told;
             synchronized (this) {
                 sources = found.isPresent() ? sources : MAX_SOURCES;
@@ -152,11 +153,11 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
      * Finds an interrupted response again: in the store, a pending fetch, a peer or a backend. Runs as an exchange
      * without a client, waits like any other, and is confined to its loop.
      */
-    private static final class Rest {
+    private static final class ResumeFetch {
         private static final int MAX_LOOKS = 3;
 
         private final FilterContext exchange;
-        private final Wanted wanted;
+        private final ResumeTarget wanted;
         private final Consumer<Optional<GrowingBody>> then;
 
         /**
@@ -166,7 +167,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
          * @param entry has the head that clients received
          * @param length the full body length
          */
-        record Wanted(CacheStore store, Asked asked, Stored entry, long length) {
+        record ResumeTarget(CacheStore store, Asked asked, Stored entry, long length) {
             /** Only a strong validator proves that the new body is the same. */
             boolean isProvable() {
                 return is(entry.head(), length);
@@ -177,7 +178,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
             }
         }
 
-        private Rest(FilterContext exchange, Wanted wanted, Consumer<Optional<GrowingBody>> then) {
+        private ResumeFetch(FilterContext exchange, ResumeTarget wanted, Consumer<Optional<GrowingBody>> then) {
             this.exchange = exchange;
             this.wanted = wanted;
             this.then = then;
@@ -188,8 +189,8 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
          *
          * @param then receives the same body from its first byte, or empty
          */
-        static void search(Wanted wanted, FilterContext reader, Consumer<Optional<GrowingBody>> then) {
-            reader.background().repeat(own -> new Rest(own, wanted, then).look(1));
+        static void search(ResumeTarget wanted, FilterContext reader, Consumer<Optional<GrowingBody>> then) {
+            reader.background().repeat(own -> new ResumeFetch(own, wanted, then).look(1));
         }
 
         private Outcome look(int looks) {
@@ -200,7 +201,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
                 return end(GrowingBody.copy(stored.body()));
             }
             boolean replaced = stored != null && stored.arrivedNanos() - wanted.entry.arrivedNanos() > 0;
-            if (replaced || looks > MAX_LOOKS || store.isPassing(asked.flight())) {
+            if (replaced || looks > MAX_LOOKS || store.isPassing(asked.coalescingKey())) {
                 return end(Optional.empty());
             }
             Beside.begin(store, exchange, asked, null, "uri-miss");
@@ -213,7 +214,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
         }
 
         private Outcome goOn(Flight flight, int looks) {
-            if (wanted.store.isUnderWay(flight, false)) {
+            if (wanted.store.isPending(flight, false)) {
                 return look(looks);
             }
             ArrivingResponse arriving = wanted.store.begun(flight, false);

@@ -1,8 +1,8 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.cache.PeerWords.PeerAsk;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.PeerWords.PeerCacheRequest;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.ByteRanges;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.Storability;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param conditional validates the client's own copy, so its result must not be stored for others
  * @param preconditions that only the backend can evaluate
  * @param authorized has a credential that the response could depend on
- * @param apart accepts only responses marked as shared, because others were requested without a credential
+ * @param sharedOnly accepts only responses marked as shared, because others were requested without a credential
  */
 record Asked(
         String primary,
@@ -34,7 +34,7 @@ record Asked(
         boolean ranged,
         boolean preconditions,
         boolean authorized,
-        boolean apart) {
+        boolean sharedOnly) {
     static final FieldName IF_NONE_MATCH = FieldName.of("if-none-match");
     static final FieldName IF_MODIFIED_SINCE = FieldName.of("if-modified-since");
     static final FieldName RANGE = FieldName.of("range");
@@ -44,8 +44,8 @@ record Asked(
     private static final FieldName CACHE_CONTROL = FieldName.of("cache-control");
     private static final FieldName PRAGMA = FieldName.of("pragma");
     static final FieldName AUTHORIZATION = FieldName.of("authorization");
-    /** Appended to the discriminator; see {@link #apart}. */
-    private static final String APART = "\n+";
+    /** Appended to the discriminator; see {@link #sharedOnly}. */
+    private static final String SHARED_ONLY = "\n+";
 
     private static final CacheControl NO_CACHE = CacheControl.parse("no-cache");
 
@@ -65,8 +65,8 @@ record Asked(
                 has(head, IF_NONE_MATCH) || !route.changed() && has(head, IF_MODIFIED_SINCE),
                 ByteRanges.isKnown(text(head, RANGE)),
                 has(head, IF_MATCH) || has(head, IF_UNMODIFIED_SINCE),
-                (known ? !ofItsOwn : has(head, AUTHORIZATION)) || rule.own().tellMore(exchange),
-                rule.isApart(exchange));
+                (known ? !ofItsOwn : has(head, AUTHORIZATION)) || rule.own().hasExtraIdentity(exchange),
+                rule.isSharedOnly(exchange));
     }
 
     static String authority(RequestHead head, boolean secure) {
@@ -80,14 +80,14 @@ record Asked(
     }
 
     /** A client request relayed by a peer. */
-    static Asked byPeer(RequestHead head, PeerAsk ask) {
+    static Asked byPeer(RequestHead head, PeerCacheRequest ask) {
         String authority = authority(head, ask.secure());
         String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
         String target = head.text(head.pathStart(), head.pathEnd()) + query;
         return new Asked(
                 primary(ask.secure(), authority, target),
-                ask.discriminator().endsWith(APART)
-                        ? ask.discriminator().substring(0, ask.discriminator().length() - APART.length())
+                ask.discriminator().endsWith(SHARED_ONLY)
+                        ? ask.discriminator().substring(0, ask.discriminator().length() - SHARED_ONLY.length())
                         : ask.discriminator(),
                 ask.route(),
                 authority,
@@ -97,11 +97,11 @@ record Asked(
                 false,
                 false,
                 false,
-                ask.discriminator().endsWith(APART));
+                ask.discriminator().endsWith(SHARED_ONLY));
     }
 
     /** A copy without the client's conditions, ranges and directives, whose response suits all clients. */
-    Asked whole() {
+    Asked unconditional() {
         return new Asked(
                 primary,
                 discriminator,
@@ -113,11 +113,11 @@ record Asked(
                 false,
                 false,
                 authorized,
-                apart);
+                sharedOnly);
     }
 
     /** Whether it needs a complete response rather than one still arriving. */
-    boolean needsAll() {
+    boolean needsCompleteBody() {
         return conditional || ranged;
     }
 
@@ -159,23 +159,23 @@ record Asked(
     }
 
     /** Whether a response stored under its key may serve it. */
-    boolean takes(Stored found) {
-        return found.route().equals(route) && (!apart || Storability.isForAll(found.control()));
+    boolean accepts(Stored found) {
+        return found.route().equals(route) && (!sharedOnly || Storability.isForAll(found.control()));
     }
 
     /** The discriminator as sent to peers. */
-    String told() {
-        return apart ? discriminator + APART : discriminator;
+    String peerDiscriminator() {
+        return sharedOnly ? discriminator + SHARED_ONLY : discriminator;
     }
 
     /** The key for request coalescing. */
-    String flight() {
-        return primary + '\n' + route + '\n' + told();
+    String coalescingKey() {
+        return primary + '\n' + route + '\n' + peerDiscriminator();
     }
 
     /** The attributes that purges match, as far as they are known before the response. */
-    Place place() {
-        return new Place(authority, target, List.of());
+    PurgeTarget place() {
+        return new PurgeTarget(authority, target, List.of());
     }
 
     static String text(RequestHead head, FieldName name) {

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A background request that fills the store and serves waiting requests. Tries peers first, like any miss. Runs as an
  * exchange without a client, confined to its loop.
  */
-final class Beside implements PeerFetch.Then {
+final class Beside implements PeerFetch.PeerFetchCallback {
     /** The client's conditional and range headers. */
-    private static final List<FieldName> ITS_OWN =
+    private static final List<FieldName> CLIENT_HEADERS =
             List.of(Asked.RANGE, Asked.IF_RANGE, Asked.IF_NONE_MATCH, Asked.IF_MODIFIED_SINCE);
 
     private static final byte[] NOTHING = {};
@@ -41,7 +41,7 @@ final class Beside implements PeerFetch.Then {
      * @param why the {@code Cache-Status} forward reason
      */
     static void begin(CacheStore store, FilterContext exchange, Asked asked, @Nullable Stored stale, String why) {
-        Asked whole = asked.whole();
+        Asked whole = asked.unconditional();
         Flight flight = store.flight(whole, exchange.head());
         if (store.flight(flight.key()) == null) {
             exchange.background()
@@ -52,13 +52,13 @@ final class Beside implements PeerFetch.Then {
     }
 
     private Outcome begin() {
-        ITS_OWN.forEach(exchange.request()::removeClientHeader);
-        return PeerFetch.begin(store, exchange, asked, flight, stale, this) ? Outcome.WAIT : ask();
+        CLIENT_HEADERS.forEach(exchange.request()::removeClientHeader);
+        return PeerFetch.begin(store, exchange, asked, flight, stale, this) ? Outcome.WAIT : forward();
     }
 
     /** Forwards to the backend. */
-    private Outcome ask() {
-        store.figures.misses.increment();
+    private Outcome forward() {
+        store.stats.misses.increment();
         new Fetch(store, asked, flight, stale, why).begin(exchange);
         return Outcome.CONTINUE;
     }
@@ -70,12 +70,12 @@ final class Beside implements PeerFetch.Then {
     }
 
     @Override
-    public void given(String word) {
+    public void onServed(String word) {
         exchange.resume(end(exchange));
     }
 
     @Override
     public void fill(boolean forOthers) {
-        exchange.resume(ask());
+        exchange.resume(forward());
     }
 }

@@ -23,7 +23,7 @@ public final class CacheFilter implements Filter {
     /** After this many fruitless waits, a request is forwarded on its own. */
     private static final int MAX_WAITS = 5;
 
-    private static final long MAX_FOR_A_PART = 3_000_000_000L;
+    private static final long MAX_RANGE_WAIT_NANOS = 3_000_000_000L;
 
     /** One for the Vary index and one for the response. */
     static final int MAX_LOADS = 2;
@@ -55,16 +55,16 @@ public final class CacheFilter implements Filter {
         if (exchange.isWebSocket() || exchange.body().length() != 0) {
             return Outcome.CONTINUE;
         }
-        rule.surplus(exchange, route).forEach(exchange.request()::removeQueryParameter);
+        rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);
         Asked asked = Asked.of(exchange, rule, route);
         if (asked.preconditions() || !store.isCurrent()) {
             return asked.control().onlyIfCached() ? nothing(exchange) : pass(exchange, "bypass", "");
         }
-        return look(exchange, asked, 0);
+        return lookup(exchange, asked, 0);
     }
 
     /** Loads the Vary index and then the response from disk, if they may be there. */
-    private Outcome look(FilterContext exchange, Asked asked, int loads) {
+    private Outcome lookup(FilterContext exchange, Asked asked, int loads) {
         String key = loads == MAX_LOADS ? null : store.onDisk(asked, exchange.head());
         if (key == null) {
             return decide(exchange, asked, 0, "");
@@ -79,10 +79,10 @@ public final class CacheFilter implements Filter {
         return found.isPresent()
                         && found.get() instanceof Stored stored
                         && told
-                        && asked.takes(stored)
+                        && asked.accepts(stored)
                         && !store.isPurged(stored)
                 ? decide(exchange, asked, stored, 0, "")
-                : look(exchange, asked, loads);
+                : lookup(exchange, asked, loads);
     }
 
     /** @param why the {@code Cache-Status} reason it waited for; empty if it has not waited */
@@ -94,13 +94,13 @@ public final class CacheFilter implements Filter {
     private Outcome decide(FilterContext exchange, Asked asked, Stored stored, int waits, String why) {
         Reuse.Stored known = stored.at(System.nanoTime());
         return switch (Reuse.of(asked.control(), known)) {
-            case FRESH -> give(exchange, asked, stored, true, waits, why);
-            case STALE -> give(exchange, asked, stored, false, waits, why);
+            case FRESH -> serve(exchange, asked, stored, true, waits, why);
+            case STALE -> serve(exchange, asked, stored, false, waits, why);
             case STALE_REFRESH -> {
                 if (!rule.isOverridden(exchange.head())) {
                     Beside.begin(store, exchange, asked, stored, "stale");
                 }
-                yield give(exchange, asked, stored, false, waits, why);
+                yield serve(exchange, asked, stored, false, waits, why);
             }
             case ASK -> fetch(exchange, asked, stored, waits, known.isGood() ? "request" : "stale");
             case NOTHING -> nothing(exchange);
@@ -113,11 +113,11 @@ public final class CacheFilter implements Filter {
                 : fetch(exchange, asked, null, waits, store.isVaried(asked) ? "vary-miss" : "uri-miss");
     }
 
-    private Outcome give(FilterContext exchange, Asked asked, Stored stored, boolean fresh, int waits, String why) {
+    private Outcome serve(FilterContext exchange, Asked asked, Stored stored, boolean fresh, int waits, String why) {
         if (!StoredAnswers.serve(exchange, asked, stored, fresh, why)) {
             return missing(exchange, asked, waits);
         }
-        (fresh ? store.figures.hits : store.figures.stale).increment();
+        (fresh ? store.stats.hits : store.stats.stale).increment();
         return Outcome.ANSWERED;
     }
 
@@ -137,7 +137,7 @@ public final class CacheFilter implements Filter {
             return head(exchange, asked, stored, why);
         }
         boolean asksAbout = stored != null && stored.head().hasValidator();
-        boolean waitable = !asked.control().noStore() && !store.isPassing(asked.flight());
+        boolean waitable = !asked.control().noStore() && !store.isPassing(asked.coalescingKey());
         if (asked.ranged() && !asksAbout) {
             boolean fills = waitable
                     && waits == 0
@@ -149,21 +149,21 @@ public final class CacheFilter implements Filter {
         if (waitable) {
             own = store.flight(asked, exchange.head());
             // Other requests do not wait for a client's conditional request, which may yield a 304.
-            boolean feeds = !asked.conditional() || asksAbout || PeerFetch.isOfUse(store, asked);
+            boolean feeds = !asked.conditional() || asksAbout || PeerFetch.shouldQueryPeer(store, asked);
             Flight other = feeds ? store.join(own) : store.flight(own.key());
             if (other != null && waits < MAX_WAITS && !asked.control().noCache()) {
                 if (waits == 0) {
-                    store.figures.coalesced.increment();
+                    store.stats.coalesced.increment();
                 }
                 await(exchange, asked, other, waits + 1, why);
                 return Outcome.WAIT;
             }
             own = other == null && feeds ? own : null;
         }
-        Stored since = own == null ? null : since(exchange, asked);
+        Stored since = own == null ? null : storedMeanwhile(exchange, asked);
         if (own != null && since != null) {
-            store.land(own);
-            return give(exchange, asked, since, true, waits, "");
+            store.complete(own);
+            return serve(exchange, asked, since, true, waits, "");
         }
         return own != null
                         && PeerFetch.begin(
@@ -173,7 +173,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** A usable entry that another loop stored between this lookup and the start of the fetch, or null. */
-    private @Nullable Stored since(FilterContext exchange, Asked asked) {
+    private @Nullable Stored storedMeanwhile(FilterContext exchange, Asked asked) {
         Stored stored = store.find(asked, exchange.head());
         boolean fresh = stored != null && Reuse.of(asked.control(), stored.at(System.nanoTime())) == Reuse.FRESH;
         return fresh ? stored : null;
@@ -185,9 +185,9 @@ public final class CacheFilter implements Filter {
         boolean asksAbout = stored != null && stored.head().hasValidator();
         Flight own = asked.conditional() && !asksAbout ? null : flight;
         if (flight != null && own == null) {
-            store.land(flight);
+            store.complete(flight);
         }
-        store.figures.misses.increment();
+        store.stats.misses.increment();
         exchange.log().cache(stored == null ? "miss" : "stale-miss");
         new Fetch(store, asked, own, stored, why).begin(exchange);
         return Outcome.CONTINUE;
@@ -198,7 +198,7 @@ public final class CacheFilter implements Filter {
         String key = store.flightKey(asked, exchange.head());
         Flight other = store.flight(key);
         if (other != null) {
-            store.figures.coalesced.increment();
+            store.stats.coalesced.increment();
         } else {
             Beside.begin(store, exchange, asked, null, why);
             other = store.flight(key);
@@ -216,7 +216,7 @@ public final class CacheFilter implements Filter {
             return pass(exchange, why, "");
         }
         HeadFetch fetch = new HeadFetch(store, asked, stored, why);
-        store.figures.misses.increment();
+        store.stats.misses.increment();
         exchange.log().cache("stale-miss");
         if (!exchange.response().watch(fetch)) {
             fetch.onOver();
@@ -226,7 +226,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** Continues an exchange after the peer lookup. */
-    private final class Peers implements PeerFetch.Then {
+    private final class Peers implements PeerFetch.PeerFetchCallback {
         private final FilterContext exchange;
         private final Asked asked;
         private final Flight flight;
@@ -242,15 +242,15 @@ public final class CacheFilter implements Filter {
         }
 
         @Override
-        public void given(String word) {
+        public void onServed(String word) {
             ArrivingResponse arriving = flight.arriving();
-            if (arriving != null && !asked.needsAll() && arriving.fits(asked, exchange.head())) {
+            if (arriving != null && !asked.needsCompleteBody() && arriving.fits(asked, exchange.head())) {
                 StoredAnswers.fromPeer(exchange, arriving, why, word);
                 exchange.resume(Outcome.ANSWERED);
-            } else if (flight.isLanded()) {
+            } else if (flight.isComplete()) {
                 exchange.resume(decide(exchange, asked, 1, why));
             } else {
-                flight.await(exchange, true, () -> goOn(exchange, asked, flight, 1, why));
+                flight.await(exchange, true, () -> resume(exchange, asked, flight, 1, why));
             }
         }
 
@@ -258,25 +258,25 @@ public final class CacheFilter implements Filter {
         public void fill(boolean forOthers) {
             Flight own = forOthers ? flight : null;
             if (own == null) {
-                store.land(flight);
+                store.complete(flight);
             }
             exchange.resume(forward(exchange, asked, own, stored, why));
         }
     }
 
     private void await(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
-        flight.await(exchange, asked.needsAll(), () -> goOn(exchange, asked, flight, waits, why));
+        flight.await(exchange, asked.needsCompleteBody(), () -> resume(exchange, asked, flight, waits, why));
     }
 
     /** Called when the fetch starts streaming, completes or fails, or after a short timeout. */
-    private void goOn(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
-        if (store.isUnderWay(flight, asked.needsAll())) {
+    private void resume(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
+        if (store.isPending(flight, asked.needsCompleteBody())) {
             waitOn(exchange, asked, flight, waits, why);
             return;
         }
-        ArrivingResponse arriving = store.begun(flight, asked.needsAll());
+        ArrivingResponse arriving = store.begun(flight, asked.needsCompleteBody());
         if (arriving != null && arriving.fits(asked, exchange.head())) {
-            store.figures.hits.increment();
+            store.stats.hits.increment();
             StoredAnswers.serve(exchange, arriving, why);
             exchange.resume(Outcome.ANSWERED);
         } else {
@@ -288,7 +288,7 @@ public final class CacheFilter implements Filter {
 
     /** A range request waits only briefly, since the backend can serve the range directly. */
     private void waitOn(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
-        if (asked.ranged() && waited(exchange) < MAX_FOR_A_PART) {
+        if (asked.ranged() && waited(exchange) < MAX_RANGE_WAIT_NANOS) {
             exchange.resume(Outcome.WAIT);
             await(exchange, asked, flight, waits, why);
         } else {
@@ -301,7 +301,7 @@ public final class CacheFilter implements Filter {
     }
 
     private Outcome pass(FilterContext exchange, String why, String detail) {
-        store.figures.passed.increment();
+        store.stats.passed.increment();
         exchange.log().cache("bypass");
         CacheStatus.passed(exchange, why, detail);
         return Outcome.CONTINUE;

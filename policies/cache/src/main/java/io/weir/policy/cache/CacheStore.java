@@ -6,9 +6,9 @@ import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.support.HeapRoom;
 import io.weir.policy.cache.CacheStores.Authorities;
-import io.weir.policy.cache.CacheStores.Peering;
-import io.weir.policy.cache.PeerWords.PeerAsk;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.CacheStores.CachePeers;
+import io.weir.policy.cache.PeerWords.PeerCacheRequest;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.FieldName;
@@ -39,7 +39,7 @@ final class CacheStore {
     private static final Duration PASSING = Duration.ofSeconds(30);
 
     /** An invalidation reaches all nodes within this time, or is lost. */
-    private static final Duration SPREADING = Duration.ofSeconds(5);
+    private static final Duration PROPAGATION_TIME = Duration.ofSeconds(5);
 
     /** Starts at random, because the disk may hold generations from earlier runs. */
     private static final AtomicLong GENERATIONS = new AtomicLong(new SecureRandom().nextLong() >>> 2);
@@ -56,7 +56,7 @@ final class CacheStore {
 
     private final Cache<Long, Boolean> changed = Caffeine.newBuilder()
             .maximumSize(MAX_PASSING)
-            .expireAfterWrite(SPREADING)
+            .expireAfterWrite(PROPAGATION_TIME)
             .executor(Runnable::run)
             .build();
     private final ConcurrentHashMap<String, Flight> flights = new ConcurrentHashMap<>();
@@ -64,20 +64,20 @@ final class CacheStore {
     private final AtomicLong invalidations = new AtomicLong();
     private final PurgeLog purges = new PurgeLog();
     private final BooleanSupplier current;
-    private final Peering peering;
+    private final CachePeers peering;
     private final Authorities authorities;
-    private final String print;
+    private final String fingerprint;
     private volatile @Nullable DiskTier disk;
-    final Figures figures = new Figures();
+    final Figures stats = new Figures();
 
-    CacheStore(CachePolicy policy, BooleanSupplier current, Peering peering, Authorities authorities) {
+    CacheStore(CachePolicy policy, BooleanSupplier current, CachePeers peering, Authorities authorities) {
         this.authorities = authorities;
         this.policy = policy;
         this.peering = peering;
-        this.print = print(policy);
+        this.fingerprint = fingerprint(policy);
         this.rule = new KeyRule(policy);
         this.current = current;
-        entries = new MemoryTier(policy.memoryBytes(), figures);
+        entries = new MemoryTier(policy.memoryBytes(), stats);
     }
 
     /**
@@ -92,7 +92,8 @@ final class CacheStore {
         if (terms == null) {
             return;
         }
-        DiskTier opened = new DiskTier(policy, terms, folder, new DiskTier.Trust(current, alone), this::isPurged);
+        DiskTier opened =
+                new DiskTier(policy, terms, folder, new DiskTier.PurgeSyncState(current, alone), this::isPurged);
         disk = opened; // later purges reach it directly; earlier ones are in the log
         List<Purge> noted = purges.known();
         if (all || noted.size() < purges.last()) {
@@ -103,7 +104,7 @@ final class CacheStore {
     }
 
     /** Releases the disk for a successor with the same policy name. Completes after the last access. */
-    CompletableFuture<Void> leaveDisk() {
+    CompletableFuture<Void> closeDisk() {
         DiskTier known = disk;
         return known == null ? CompletableFuture.completedFuture(null) : known.close();
     }
@@ -141,7 +142,7 @@ final class CacheStore {
             authorities.add(stored.place().authority());
             entries.putIfAbsent(key, stored);
         } else if (held instanceof Variants found) {
-            entries.differ(key, known -> known == null ? found : known);
+            entries.updateVariants(key, known -> known == null ? found : known);
         }
         if (invalidations.get() == before) {
             return true;
@@ -150,7 +151,7 @@ final class CacheStore {
         return false;
     }
 
-    private static String print(CachePolicy policy) {
+    private static String fingerprint(CachePolicy policy) {
         return HexFormat.of().formatHex(Sha256.of(policy.identity()), 0, 8);
     }
 
@@ -178,7 +179,7 @@ final class CacheStore {
         } else if (asked.isDiscriminated()) {
             return null; // stored without a discriminator
         }
-        if (!(held instanceof Stored found) || !asked.takes(found)) {
+        if (!(held instanceof Stored found) || !asked.accepts(found)) {
             return null;
         }
         long last = purges.last();
@@ -216,29 +217,30 @@ final class CacheStore {
         return Freshness.lifetime(of.control(), of.targeted(), of.times(), of.status(), of.nowSeconds(), defaults);
     }
 
-    Peering peering() {
+    CachePeers peering() {
         return peering;
     }
 
     /** A fingerprint of the policy, equal on all nodes with the same settings. */
-    String print() {
-        return print;
+    String fingerprint() {
+        return fingerprint;
     }
 
     /** Builds the peer request for a cache request. */
-    PeerAsk ask(PeerAsk.Kind kind, String from, long flight, Asked asked) {
-        String known = !asked.told().isEmpty() ? print + CacheStores.BY_DISCRIMINATOR : print;
-        return new PeerAsk(kind, from, flight, asked.isSecure(), policy.name(), known, asked.route(), asked.told());
+    PeerCacheRequest peerRequest(PeerCacheRequest.Kind kind, String from, long flight, Asked asked) {
+        String known = !asked.peerDiscriminator().isEmpty() ? fingerprint + CacheStores.BY_DISCRIMINATOR : fingerprint;
+        return new PeerCacheRequest(
+                kind, from, flight, asked.isSecure(), policy.name(), known, asked.route(), asked.peerDiscriminator());
     }
 
-    /** The matching purges that predate this entry, to send to a peer; see {@link #lacks}. */
-    String outlived(Stored entry) {
-        return purges.outlived(entry.place(), entry.checked());
+    /** The matching purges that predate this entry, to send to a peer; see {@link #hasUnseenPurge}. */
+    String precedingPurges(Stored entry) {
+        return purges.preceding(entry.place(), entry.checked());
     }
 
     /** Whether this node has a matching purge that a peer's entry was not checked against. */
-    boolean lacks(Place place, Set<String> outlived) {
-        return purges.lacks(place, outlived);
+    boolean hasUnseenPurge(PurgeTarget place, Set<String> outlived) {
+        return purges.hasUnseen(place, outlived);
     }
 
     /** Whether an unsafe method on any node recently changed the URL, so that peer copies may be stale. */
@@ -265,11 +267,11 @@ final class CacheStore {
         if (!vary.isEmpty() || asked.isDiscriminated() || isWithoutPreference(asked, head)) {
             Variants variants = variants(key, vary);
             key = variants.key(key, asked.discriminator(), head);
-            variants.admit(asked.discriminator(), key).ifPresent(this::giveWay);
+            variants.admit(asked.discriminator(), key).ifPresent(this::evictVariant);
         }
         Entry stored = entries.put(key, entry);
         if (stored == null) {
-            figures.crowded.increment();
+            stats.crowded.increment();
             dropOnDisk(key);
             return false;
         }
@@ -280,12 +282,12 @@ final class CacheStore {
         }
         stored.release();
         authorities.add(entry.place().authority());
-        passing.invalidate(Slot.hash(asked.flight()));
+        passing.invalidate(Slot.hash(asked.coalescingKey()));
         Flight waiting = flights.get(flightKey(asked, head));
         if (waiting != null) {
             waiting.wake(); // requests that gave up on an earlier fetch
         }
-        figures.stored.increment();
+        stats.stored.increment();
         return true;
     }
 
@@ -301,7 +303,7 @@ final class CacheStore {
     /** RFC 9111 §4.1: responses for one URL may vary on different headers; the union applies. */
     private Variants variants(String primary, List<String> vary) {
         List<FieldName> named = vary.stream().map(FieldName::of).toList();
-        return entries.differ(primary, before -> {
+        return entries.updateVariants(primary, before -> {
             List<FieldName> known = before == null ? List.of() : before.names();
             if (before != null && known.containsAll(named)) {
                 return before;
@@ -322,7 +324,7 @@ final class CacheStore {
 
     /** Drops exactly this entry. */
     void drop(Stored entry) {
-        figures.invalidated.increment();
+        stats.invalidated.increment();
         entries.remove(entry);
         dropOnDisk(entry.key());
     }
@@ -335,7 +337,7 @@ final class CacheStore {
     }
 
     /** Evicts a variant beyond the limit. */
-    private void giveWay(long hash) {
+    private void evictVariant(long hash) {
         entries.remove(hash);
         DiskTier known = disk;
         if (known != null) {
@@ -363,7 +365,7 @@ final class CacheStore {
         });
         dropOnDisk(primary);
         if (entries.remove(primary)) {
-            figures.invalidated.increment();
+            stats.invalidated.increment();
         }
     }
 
@@ -390,10 +392,10 @@ final class CacheStore {
                 && !variants.names().isEmpty();
     }
 
-    /** Whether waiters should keep waiting; see {@link Flight#isUnderWay}. */
+    /** Whether waiters should keep waiting; see {@link Flight#isPending}. */
     @SuppressWarnings("ReferenceEquality") // whether another has taken its place
-    boolean isUnderWay(Flight flight, boolean forAll) {
-        return flights.get(flight.key()) == flight && flight.isUnderWay(forAll);
+    boolean isPending(Flight flight, boolean forAll) {
+        return flights.get(flight.key()) == flight && flight.isPending(forAll);
     }
 
     /** The streaming response, if new requests may use it. Otherwise null, and the fetch takes no more waiters. */
@@ -413,16 +415,16 @@ final class CacheStore {
         flights.remove(flight.variantKey(), flight);
     }
 
-    void land(Flight flight) {
+    void complete(Flight flight) {
         retire(flight);
-        flight.land();
+        flight.complete();
     }
 
     /** The coalescing key, which includes the values of known Vary headers. */
     String flightKey(Asked asked, RequestHead head) {
         return entries.find(asked.primary()) instanceof Variants variants
-                ? variants.key(asked.primary(), asked.told(), head) + '\n' + asked.route()
-                : asked.flight();
+                ? variants.key(asked.primary(), asked.peerDiscriminator(), head) + '\n' + asked.route()
+                : asked.coalescingKey();
     }
 
     /**
@@ -430,14 +432,14 @@ final class CacheStore {
      *
      * @param flight the fetch for {@code head}, which stays joinable under its variant's key
      */
-    void differs(Asked asked, List<String> vary, Flight flight, RequestHead head) {
+    void recordVary(Asked asked, List<String> vary, Flight flight, RequestHead head) {
         if (vary.isEmpty()) {
             return;
         }
         variants(asked.primary(), vary);
         String key = flightKey(asked, head);
         if (flights.putIfAbsent(key, flight) == null) {
-            flight.isAlsoUnder(key);
+            flight.setVariantKey(key);
         }
     }
 
@@ -470,7 +472,7 @@ final class CacheStore {
     }
 
     /** Records a purge before anything is stored, since peer and disk entries may predate it. */
-    Purge note(String id, Purge asked) {
+    Purge recordPurge(String id, Purge asked) {
         Purge purge = asked.kind() == Purge.Kind.URL ? new Purge(asked.kind(), rule.url(asked.value())) : asked;
         purges.add(id, purge);
         return purge;
@@ -478,7 +480,7 @@ final class CacheStore {
 
     /** On return, no matching entry is served again, even after a restart. */
     void purge(String id, Purge asked) {
-        Purge purge = note(id, asked);
+        Purge purge = recordPurge(id, asked);
         purgeMemory(purge);
         DiskTier known = disk;
         if (known != null) {
@@ -488,12 +490,12 @@ final class CacheStore {
 
     private void purgeMemory(Purge purge) {
         long last = purges.last();
-        flights.values().removeIf(flight -> flight.place().isMeant(purge)); // later requests need a newer response
+        flights.values().removeIf(flight -> flight.place().matches(purge)); // later requests need a newer response
         if (purge.kind() == Purge.Kind.ALL) {
-            figures.purged.add(entries.clear());
+            stats.purged.add(entries.clear());
             return;
         }
-        figures.purged.add(entries.removeIf(entry -> {
+        stats.purged.add(entries.removeIf(entry -> {
             boolean meant = purges.hits(entry, entry.checked());
             if (!meant) {
                 entry.check(last);
@@ -507,7 +509,7 @@ final class CacheStore {
         Purge address = new Purge(Purge.Kind.URL, rule.url(url));
         List<Caches.Found> found = new ArrayList<>();
         entries.forEach(entry -> {
-            if (found.size() < most && entry.place().isMeant(address) && !isPurged(entry)) {
+            if (found.size() < most && entry.place().matches(address) && !isPurged(entry)) {
                 found.add(found(entry));
             }
         });
@@ -527,26 +529,26 @@ final class CacheStore {
                 entry.place().tags());
     }
 
-    Caches.Figures figures() {
+    Caches.Figures stats() {
         DiskTier known = disk;
         return new Caches.Figures(
                 policy.name(),
                 entries.count(),
                 entries.bytes(),
                 policy.memoryBytes(),
-                figures.hits.sum(),
-                figures.stale.sum(),
-                figures.misses.sum(),
-                figures.revalidated.sum(),
-                figures.coalesced.sum(),
-                figures.passed.sum(),
-                figures.stored.sum(),
-                figures.crowded.sum(),
-                figures.removed(),
-                figures.peerHits.sum(),
-                figures.peerMisses.sum(),
-                figures.peerFailures.sum(),
-                figures.peerServed.sum(),
-                known == null ? Caches.Disk.NONE : known.figures());
+                stats.hits.sum(),
+                stats.stale.sum(),
+                stats.misses.sum(),
+                stats.revalidated.sum(),
+                stats.coalesced.sum(),
+                stats.passed.sum(),
+                stats.stored.sum(),
+                stats.crowded.sum(),
+                stats.removed(),
+                stats.peerHits.sum(),
+                stats.peerMisses.sum(),
+                stats.peerFailures.sum(),
+                stats.peerServed.sum(),
+                known == null ? Caches.Disk.NONE : known.stats());
     }
 }

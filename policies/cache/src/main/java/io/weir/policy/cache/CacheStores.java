@@ -8,7 +8,7 @@ import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.CachePeer;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -49,7 +49,7 @@ public final class CacheStores implements Caches {
     private final Map<String, CacheStore> staged = new HashMap<>();
     private final Deque<Purged> latest = new ArrayDeque<>();
     private final Authorities authorities = new Authorities();
-    private final Peering peering;
+    private final CachePeers peering;
     private final @Nullable Path folder;
     private boolean forgot;
     private volatile Consumer<String> changes = url -> {};
@@ -68,13 +68,13 @@ public final class CacheStores implements Caches {
     /** @param clock times waiting requests and unresponsive peers */
     CacheStores(LongSupplier clock) {
         folder = null;
-        peering = new Peering(clock);
+        peering = new CachePeers(clock);
     }
 
     /** @param dataDir the base of relative disk paths */
     public CacheStores(Path dataDir) {
         folder = dataDir;
-        peering = new Peering(System::nanoTime);
+        peering = new CachePeers(System::nanoTime);
     }
 
     /** The cache for this policy. A staged cache is independent of the live one with the same name. */
@@ -88,7 +88,7 @@ public final class CacheStores implements Caches {
             return next;
         }
         CacheStore made = new CacheStore(policy, () -> current.getAsBoolean(), peering, authorities);
-        latest.forEach(purged -> made.note(purged.id, purged.purge));
+        latest.forEach(purged -> made.recordPurge(purged.id, purged.purge));
         all.add(made);
         if (live == null) {
             begin(made, CompletableFuture.completedFuture(null));
@@ -108,7 +108,7 @@ public final class CacheStores implements Caches {
                     && before != null
                     && next.policy().equals(policy)
                     && !before.policy().equals(policy)) {
-                begin(next, before.leaveDisk());
+                begin(next, before.closeDisk());
             }
         }
     }
@@ -186,7 +186,7 @@ public final class CacheStores implements Caches {
         return Optional.of(new PeerDoor(this));
     }
 
-    Peering peering() {
+    CachePeers peering() {
         return peering;
     }
 
@@ -196,10 +196,10 @@ public final class CacheStores implements Caches {
                 ? asked.substring(0, asked.length() - BY_DISCRIMINATOR.length())
                 : asked;
         CacheStore known = byName.get(policy);
-        if (known == null || !known.print().equals(print)) {
+        if (known == null || !known.fingerprint().equals(print)) {
             known = staged.get(policy); // the peer activated the revision first
         }
-        return known == null || !known.print().equals(print) ? null : known;
+        return known == null || !known.fingerprint().equals(print) ? null : known;
     }
 
     @Override
@@ -214,7 +214,7 @@ public final class CacheStores implements Caches {
     @Override
     public void close() {
         List<CompletableFuture<Void>> left =
-                all().stream().map(CacheStore::leaveDisk).toList();
+                all().stream().map(CacheStore::closeDisk).toList();
         CompletableFuture.allOf(left.toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
                 .join();
@@ -238,7 +238,7 @@ public final class CacheStores implements Caches {
 
     @Override
     public List<Caches.Figures> figures() {
-        return named().stream().map(CacheStore::figures).toList();
+        return named().stream().map(CacheStore::stats).toList();
     }
 
     /**
@@ -258,7 +258,7 @@ public final class CacheStores implements Caches {
 
         /** Records an authority that has entries. */
         void add(String authority) {
-            String host = Place.withoutPort(authority);
+            String host = PurgeTarget.withoutPort(authority);
             Set<String> known = byHost.getIfPresent(host);
             if (known == null || !known.contains(authority)) {
                 byHost.asMap().merge(host, Set.of(authority), Authorities::joined);
@@ -273,24 +273,24 @@ public final class CacheStores implements Caches {
 
         /** All known authorities of the host, including {@code authority}. */
         Set<String> of(String authority) {
-            Set<String> known = byHost.getIfPresent(Place.withoutPort(authority));
+            Set<String> known = byHost.getIfPresent(PurgeTarget.withoutPort(authority));
             return known == null ? Set.of(authority) : joined(Set.of(authority), known);
         }
     }
 
     /** The peer caches, with a backoff for unresponsive ones. Thread-safe. */
-    static final class Peering {
+    static final class CachePeers {
         /** A peer silent for this long counts as dead. Peers waiting for a backend report progress every second. */
-        static final Duration PATIENCE = Duration.ofSeconds(3);
+        static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
 
-        private static final long REST_NANOS = 1_000_000_000L;
+        private static final long BACKOFF_NANOS = 1_000_000_000L;
 
         private final LongSupplier clock;
-        private final ConcurrentMap<String, Long> resting = new ConcurrentHashMap<>();
+        private final ConcurrentMap<String, Long> backoffUntil = new ConcurrentHashMap<>();
         private volatile PeerBook book = PeerBook.NONE;
 
         /** @param clock monotonic, in nanoseconds */
-        Peering(LongSupplier clock) {
+        CachePeers(LongSupplier clock) {
             this.clock = clock;
         }
 
@@ -314,7 +314,7 @@ public final class CacheStores implements Caches {
         /** Null if the peer is currently unavailable. */
         @Nullable
         CachePeer peer(String member) {
-            Long until = resting.get(member);
+            Long until = backoffUntil.get(member);
             if (until != null && clock.getAsLong() - until < 0) {
                 return null;
             }
@@ -323,7 +323,7 @@ public final class CacheStores implements Caches {
 
         /** Starts a short backoff. */
         void failed(String member) {
-            resting.put(member, clock.getAsLong() + REST_NANOS);
+            backoffUntil.put(member, clock.getAsLong() + BACKOFF_NANOS);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.Entry.EntryBytes;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.disk.Alive;
 import io.weir.policy.cache.disk.DiskIndex;
 import io.weir.policy.cache.disk.DiskLog;
@@ -40,15 +40,15 @@ final class DiskContent {
     private final DiskIndex index = new DiskIndex();
     private final List<Marker> before = new ArrayList<>();
     private final Alive.Mark mark;
-    private long firstOfThisLife;
+    private long firstOfThisRun;
 
     /** A purge from an earlier run of the node. */
     private record Marker(long place, Purge purge) {}
 
-    /** @param spoilt whether the record is corrupt */
-    record Answer(@Nullable Held held, boolean spoilt) {
-        private static final Answer NOTHING = new Answer(null, false);
-        private static final Answer SPOILT = new Answer(null, true);
+    /** @param corrupt whether the record is corrupt */
+    record DiskRead(@Nullable Held held, boolean corrupt) {
+        private static final DiskRead NOTHING = new DiskRead(null, false);
+        private static final DiskRead SPOILT = new DiskRead(null, true);
     }
 
     private DiskContent(DiskLog log, Alive.Mark mark) {
@@ -65,7 +65,7 @@ final class DiskContent {
             content.before.clear();
             log.dropAll();
         }
-        content.firstOfThisLife = log.beginSegment();
+        content.firstOfThisRun = log.beginSegment();
         return content;
     }
 
@@ -78,8 +78,8 @@ final class DiskContent {
             return;
         }
         alive.withdraw();
-        index.dropBelow(firstOfThisLife);
-        log.dropBelow(firstOfThisLife);
+        index.dropBelow(firstOfThisRun);
+        log.dropBelow(firstOfThisRun);
     }
 
     private boolean isReadable() {
@@ -193,22 +193,22 @@ final class DiskContent {
         }
     }
 
-    Answer read(String key, long nowMillis) throws IOException {
+    DiskRead read(String key, long nowMillis) throws IOException {
         long place = index.get(Slot.hash(key));
         if (place == DiskIndex.NONE) {
-            return Answer.NOTHING;
+            return DiskRead.NOTHING;
         }
         DiskLog.Found found = log.read(place);
         if (found == null) {
             index.remove(Slot.hash(key));
-            return log.has(place) ? Answer.SPOILT : Answer.NOTHING;
+            return log.has(place) ? DiskRead.SPOILT : DiskRead.NOTHING;
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(found.meta()));
         if (!in.readUTF().equals(key)) {
-            return Answer.NOTHING;
+            return DiskRead.NOTHING;
         }
         Held held = found.kind() == SIGNPOST ? variants(in) : stored(in, key, found.body(), place, nowMillis);
-        return new Answer(held, false);
+        return new DiskRead(held, false);
     }
 
     private static Variants variants(DataInputStream in) throws IOException {
@@ -230,8 +230,8 @@ final class DiskContent {
         long nowSeconds = in.readLong();
         String tags = in.readUTF();
         int headLength = in.readInt();
-        Place where = Place.of(key, tags.isEmpty() ? List.of() : List.of(tags.split(" ", -1)));
-        boolean earlier = place < firstOfThisLife;
+        PurgeTarget where = PurgeTarget.of(key, tags.isEmpty() ? List.of() : List.of(tags.split(" ", -1)));
+        boolean earlier = place < firstOfThisRun;
         if (ago < -AHEAD_MILLIS || earlier && isPurged(where, place)) {
             return null;
         }
@@ -253,12 +253,12 @@ final class DiskContent {
     }
 
     /** Also true if it can no longer be determined. */
-    private boolean isPurged(Place where, long place) {
+    private boolean isPurged(PurgeTarget where, long place) {
         int later = 0;
         for (Marker marker : before) {
             if (marker.place > place) {
                 later++;
-                if (later > MAX_PURGES || where.isMeant(marker.purge)) {
+                if (later > MAX_PURGES || where.matches(marker.purge)) {
                     return true;
                 }
             }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * ({@link DiskWriter}) and two read; event loops only query the index. Thread-safe.
  */
 final class DiskTier {
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
     private static final long PATIENCE_OF_A_REQUEST_MILLIS = 1_000;
     private static final int MAX_READS = 1_000;
     private static final int MAX_WAITING = 100_000;
@@ -46,7 +46,7 @@ final class DiskTier {
 
     private final AtomicLong pendingBytes = new AtomicLong();
     private final LongAdder found = new LongAdder();
-    private final LongAdder spoilt = new LongAdder();
+    private final LongAdder corrupt = new LongAdder();
 
     /**
      * The cluster state that decides whether disk content is valid.
@@ -54,7 +54,7 @@ final class DiskTier {
      * @param current whether this node has all of the members' purges
      * @param alone whether it is the only member
      */
-    record Trust(BooleanSupplier current, BooleanSupplier alone) {}
+    record PurgeSyncState(BooleanSupplier current, BooleanSupplier alone) {}
 
     /**
      * Queues writes, but does no I/O before {@link #start}.
@@ -62,7 +62,7 @@ final class DiskTier {
      * @param folder this policy's directory
      * @param purged tests whether a response has been purged
      */
-    DiskTier(CachePolicy policy, CachePolicy.Disk disk, Path folder, Trust trust, Predicate<Stored> purged) {
+    DiskTier(CachePolicy policy, CachePolicy.Disk disk, Path folder, PurgeSyncState trust, Predicate<Stored> purged) {
         this.name = policy.name();
         this.mostBytes = disk.sizeBytes();
         this.mostPending = policy.memoryBytes() / PART_OF_ALL;
@@ -137,8 +137,8 @@ final class DiskTier {
             return null;
         }
         try {
-            DiskContent.Answer answer = known.read(key, System.currentTimeMillis());
-            spoilt.add(answer.spoilt() ? 1 : 0);
+            DiskContent.DiskRead answer = known.read(key, System.currentTimeMillis());
+            corrupt.add(answer.corrupt() ? 1 : 0);
             Held held = answer.held();
             if (held instanceof Stored stored && purged.test(stored) || pending.containsKey(Slot.hash(key))) {
                 return null;
@@ -251,7 +251,7 @@ final class DiskTier {
             }
         });
         try {
-            done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             writer.switchOff(e);
         } catch (InterruptedException e) {
@@ -263,7 +263,7 @@ final class DiskTier {
     }
 
     /** Waits for all queued writes. For tests. */
-    void settle() {
+    void flush() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         writer.submit(new DiskWriter.Work() {
             @Override
@@ -276,11 +276,11 @@ final class DiskTier {
         });
         done.join();
         if (!writer.isOff() && writer.ready() == null) {
-            settle();
+            flush();
         }
     }
 
-    Caches.Disk figures() {
+    Caches.Disk stats() {
         DiskContent known = writer.ready();
         boolean off = writer.isOff();
         return new Caches.Disk(
@@ -289,6 +289,6 @@ final class DiskTier {
                 off || known == null ? 0 : known.bytes(),
                 mostBytes,
                 found.sum(),
-                spoilt.sum());
+                corrupt.sum());
     }
 }

@@ -23,7 +23,7 @@ final class DiskWriter implements Runnable {
     private final String name;
     private final Path folder;
     private final long mostBytes;
-    private final DiskTier.Trust trust;
+    private final DiskTier.PurgeSyncState trust;
     private final Alive alive;
     private final LinkedBlockingQueue<Work> work = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -40,7 +40,7 @@ final class DiskWriter implements Runnable {
     }
 
     /** @param name of the cache */
-    DiskWriter(String name, Path folder, long mostBytes, DiskTier.Trust trust, Alive alive) {
+    DiskWriter(String name, Path folder, long mostBytes, DiskTier.PurgeSyncState trust, Alive alive) {
         this.name = name;
         this.folder = folder;
         this.mostBytes = mostBytes;
@@ -55,7 +55,7 @@ final class DiskWriter implements Runnable {
             ours = true;
             DiskContent opened = DiskContent.open(log, alive, System.currentTimeMillis());
             prepare(opened);
-            goOn(opened);
+            writeLoop(opened);
         } catch (IOException | RuntimeException e) {
             switchOff(e);
         } finally {
@@ -82,7 +82,7 @@ final class DiskWriter implements Runnable {
         LOG.info("cache {}: {} responses on disk in {}", name, to.count(), folder);
     }
 
-    private void goOn(DiskContent to) throws IOException {
+    private void writeLoop(DiskContent to) throws IOException {
         long said = 0;
         while (!off) {
             long now = System.currentTimeMillis();

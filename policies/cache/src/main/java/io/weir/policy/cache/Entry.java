@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.StoredBody;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.memory.Holding;
 import io.weir.policy.cache.memory.Pieces;
 import io.weir.policy.cache.memory.Slabs;
@@ -123,7 +123,7 @@ class Entry extends Slot implements StoredBody {
     void cleared() {}
 
     /** The storage of one cache's entries. */
-    record Memory(Slabs slabs, Routes routes) {}
+    record Memory(Slabs slabs, RouteIds routes) {}
 
     /** Null if memory is full or the response cannot be encoded. */
     static @Nullable Entry of(Memory memory, String key, Stored stored) {
@@ -194,7 +194,7 @@ class Entry extends Slot implements StoredBody {
         }
 
         /** Null if a string is too long or the entry would not survive a round trip. */
-        static @Nullable EntryBytes of(String key, Stored stored, Routes routes) {
+        static @Nullable EntryBytes of(String key, Stored stored, RouteIds routes) {
             byte[] keyBytes = key.getBytes(StandardCharsets.ISO_8859_1);
             byte[] tags = String.join(" ", stored.place().tags()).getBytes(StandardCharsets.ISO_8859_1);
             int route = routes.number(stored.route());
@@ -239,7 +239,7 @@ class Entry extends Slot implements StoredBody {
             to.put(at + FIXED + key.length + tags.length, head);
         }
 
-        static Stored read(Entry entry, Routes routes) {
+        static Stored read(Entry entry, RouteIds routes) {
             ByteBuffer from = entry.slab();
             int at = entry.at();
             int keyLength = from.getShort(at + KEY) & MAX_TEXT;
@@ -253,7 +253,7 @@ class Entry extends Slot implements StoredBody {
                     entry.body(),
                     key,
                     routes.name(from.getShort(at + ROUTE) & MAX_TEXT),
-                    Place.of(key, tags.isEmpty() ? List.of() : List.of(tags.split(" ", -1))),
+                    PurgeTarget.of(key, tags.isEmpty() ? List.of() : List.of(tags.split(" ", -1))),
                     head(head, from.getInt(at + NOW_SECONDS) & 0xFFFFFFFFL),
                     head,
                     from.getInt(at + LIFETIME),
@@ -308,7 +308,7 @@ class Entry extends Slot implements StoredBody {
     }
 
     /** Maps route names to the compact ids stored in entries. Thread-safe. */
-    static final class Routes {
+    static final class RouteIds {
         private static final int MAX = 0xFFFF;
 
         private final Map<String, Integer> numbers = new ConcurrentHashMap<>();

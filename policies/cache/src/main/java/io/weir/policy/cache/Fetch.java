@@ -3,8 +3,8 @@ package io.weir.policy.cache;
 import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StoredBody;
-import io.weir.policy.cache.GrowingBody.Filling;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.GrowingBody.BodyAccumulator;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.StoredAnswers.CacheStatus;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.Conditions;
@@ -28,10 +28,10 @@ final class Fetch implements AnswerWatch {
     private final long purged;
     private final long invalidations;
     private final long requestNanos = System.nanoTime();
-    private final Filling filling;
+    private final BodyAccumulator filling;
     private @Nullable StoredHead head;
     private @Nullable FilterContext exchange;
-    private boolean landed;
+    private boolean completed;
 
     /**
      * @param flight for waiting requests; null if not coalesced
@@ -46,7 +46,7 @@ final class Fetch implements AnswerWatch {
         this.forwarded = forwarded;
         this.purged = store.lastPurge();
         this.invalidations = store.invalidations();
-        this.filling = new Filling(store);
+        this.filling = new BodyAccumulator(store);
     }
 
     /** The retained stale entry, or null. */
@@ -69,7 +69,7 @@ final class Fetch implements AnswerWatch {
     /** Makes the request conditional on the stored entry (§4.3.1). */
     void prepare(FilterContext request) {
         Stored known = stale;
-        if (isAboutAPart(request.head())) { // only whole responses are stored or revalidated
+        if (hasRange(request.head())) { // only whole responses are stored or revalidated
             request.request().removeClientHeader(Asked.RANGE);
             request.request().removeClientHeader(Asked.IF_RANGE);
         }
@@ -82,7 +82,7 @@ final class Fetch implements AnswerWatch {
     }
 
     /** Includes unknown range units: the backend's rejection would otherwise reach all waiters. */
-    private static boolean isAboutAPart(RequestHead head) {
+    private static boolean hasRange(RequestHead head) {
         return head.indexOf(Asked.RANGE, 0) >= 0 || head.indexOf(Asked.IF_RANGE, 0) >= 0;
     }
 
@@ -92,7 +92,7 @@ final class Fetch implements AnswerWatch {
             return "";
         }
         String etag = known.head().etag();
-        String changed = known.head().field("last-modified");
+        String changed = known.head().header("last-modified");
         return (etag.isEmpty() ? "" : "If-None-Match: " + etag + "\r\n")
                 + (changed.isEmpty() ? "" : "If-Modified-Since: " + changed + "\r\n");
     }
@@ -102,10 +102,10 @@ final class Fetch implements AnswerWatch {
         StoredHead arrived = StoredHead.of(parsed, System.currentTimeMillis() / 1000);
         Stored known = stale;
         if (known != null && arrived.status() == 304 && known.head().hasValidator()) {
-            confirmed(known, arrived, context);
+            onNotModified(known, arrived, context);
             return true;
         }
-        if (Reuse.isFailure(arrived.status()) && rescues(arrived.status(), context)) {
+        if (Reuse.isFailure(arrived.status()) && servesStale(arrived.status(), context)) {
             return true;
         }
         Verdict verdict = verdict(arrived);
@@ -120,7 +120,7 @@ final class Fetch implements AnswerWatch {
             open(arrived, context);
         } else {
             CacheStatus.forwarded(context, forwarded, arrived.status(), verdict.word());
-            unfit(known, arrived.status(), verdict);
+            onUncacheable(known, arrived.status(), verdict);
         }
         return false;
     }
@@ -133,26 +133,26 @@ final class Fetch implements AnswerWatch {
             own.fetching(context.route().maxResponseNanos()); // for waiters that need the complete body
         }
         if (own != null && length >= 0) {
-            store.differs(asked, arrived.vary(), own, context.head());
-            Stored begun = entry(arrived, length, StoredBody.NONE, arrived.field("age"));
+            store.recordVary(asked, arrived.vary(), own, context.head());
+            Stored begun = entry(arrived, length, StoredBody.NONE, arrived.header("age"));
             own.open(ArrivingResponse.of(store, asked, context.head(), begun, filling.growing()));
         }
     }
 
     /** A 304 to the client's own condition or a server error does not invalidate the entry. */
-    private void unfit(@Nullable Stored known, int status, Verdict verdict) {
+    private void onUncacheable(@Nullable Stored known, int status, Verdict verdict) {
         boolean telling = status < 500 && status != 304;
         if (known != null && telling) {
             store.drop(known); // superseded by the new response
         }
         if (verdict != Verdict.REQUEST_NO_STORE && telling) {
-            store.pass(asked.flight());
+            store.pass(asked.coalescingKey());
         }
-        land();
+        complete();
     }
 
     private static long length(StoredHead arrived) {
-        String text = arrived.field("content-length");
+        String text = arrived.header("content-length");
         return text.isEmpty() ? -1 : Long.parseLong(text);
     }
 
@@ -169,25 +169,25 @@ final class Fetch implements AnswerWatch {
     }
 
     /** Handles a 304. Freshens the entry unless the 304 identifies another representation (§4.3.4). */
-    private void confirmed(Stored known, StoredHead confirmation, FilterContext context) {
+    private void onNotModified(Stored known, StoredHead confirmation, FilterContext context) {
         boolean other =
                 !Conditions.isConfirmed(confirmation.validators(), known.head().validators());
         Stored given = other ? known : renew(known, confirmation, context);
         if (other) {
             store.drop(known);
         }
-        store.figures.revalidated.increment();
+        store.stats.revalidated.increment();
         long ttl = StoredAnswers.age(context, given);
-        CacheStatus.confirmed(context, forwarded, ttl, other ? "other-answer" : "");
+        CacheStatus.revalidated(context, forwarded, ttl, other ? "other-answer" : "");
         context.log().cache("revalidated");
-        StoredAnswers.give(context, asked, given);
-        land();
+        StoredAnswers.send(context, asked, given);
+        complete();
     }
 
     /** Updates the entry with the new headers (§3.2). */
     Stored renew(Stored known, StoredHead news, FilterContext context) {
         StoredHead merged = known.head().merged(news);
-        Stored renewed = entry(merged, known.body().length(), known.body(), news.field("age"));
+        Stored renewed = entry(merged, known.body().length(), known.body(), news.header("age"));
         boolean fit = verdict(merged) == Verdict.STORE && isInTime();
         if (!fit || !store.put(asked, context.head(), renewed)) {
             store.drop(known);
@@ -204,36 +204,36 @@ final class Fetch implements AnswerWatch {
         long seconds = (System.nanoTime() - requestNanos) / 1_000_000_000L;
         long now = System.currentTimeMillis() / 1000; // the body may have taken a while
         long age = Freshness.initialAge(Freshness.ageValue(ageField), of.times().date(), now - seconds, now);
-        Place place = new Place(asked.authority(), asked.target(), of.tags());
+        PurgeTarget place = new PurgeTarget(asked.authority(), asked.target(), of.tags());
         StoredHead kept = of.kept(length);
         return new Stored(asked.route(), place, kept, body, store.lifetime(of), age, System.nanoTime(), purged);
     }
 
     @Override
     public boolean onProblem(int status, FilterContext context) {
-        return rescues(0, context);
+        return servesStale(0, context);
     }
 
     /** Serves a stale response instead of an error (RFC 5861 §4). */
-    boolean rescues(int status, FilterContext context) {
+    boolean servesStale(int status, FilterContext context) {
         Stored known = stale;
         CacheControl request = asked.control();
         if (known == null || store.isPurged(known) || !Reuse.mayRescue(request, known.at(System.nanoTime()))) {
             return false;
         }
-        store.figures.stale.increment();
-        CacheStatus.rescued(context, forwarded, status, StoredAnswers.age(context, known));
+        store.stats.stale.increment();
+        CacheStatus.staleOnError(context, forwarded, status, StoredAnswers.age(context, known));
         context.log().cache("stale");
-        StoredAnswers.give(context, asked, known);
-        land();
+        StoredAnswers.send(context, asked, known);
+        complete();
         return true;
     }
 
     @Override
     public void onData(byte[] data) {
         if (!filling.add(data)) {
-            store.pass(asked.flight());
-            land();
+            store.pass(asked.coalescingKey());
+            complete();
         }
     }
 
@@ -247,15 +247,15 @@ final class Fetch implements AnswerWatch {
                 store.put(
                         asked,
                         context.head(),
-                        entry(arrived, body.remaining(), StoredBody.of(body), arrived.field("age")));
+                        entry(arrived, body.remaining(), StoredBody.of(body), arrived.header("age")));
             }
         }
-        land();
+        complete();
     }
 
     @Override
     public void onOver() {
-        land();
+        complete();
         Stored known = stale;
         if (known != null) {
             known.body().release();
@@ -263,16 +263,16 @@ final class Fetch implements AnswerWatch {
     }
 
     /** Releases all waiters. */
-    private void land() {
+    private void complete() {
         Flight own = flight;
-        if (own == null || landed) {
+        if (own == null || completed) {
             filling.end();
             return;
         }
-        landed = true;
+        completed = true;
         store.retire(own); // first, so that interrupted readers do not rejoin it
         filling.end();
-        store.land(own);
+        store.complete(own);
     }
 
     @Override
@@ -308,7 +308,7 @@ final class Fetch implements AnswerWatch {
             if (confirms) {
                 return fetch.onHead(parsed, context);
             }
-            if (Reuse.isFailure(arrived.status()) && fetch.rescues(arrived.status(), context)) {
+            if (Reuse.isFailure(arrived.status()) && fetch.servesStale(arrived.status(), context)) {
                 return true;
             }
             if (arrived.status() == 200 && stale != null) {
@@ -325,11 +325,11 @@ final class Fetch implements AnswerWatch {
         /** Whether the validators and length match the stored entry. */
         private static boolean isSame(Stored stale, StoredHead arrived) {
             StoredHead head = stale.head();
-            String changed = arrived.field("last-modified");
-            String length = arrived.field("content-length");
+            String changed = arrived.header("last-modified");
+            String length = arrived.header("content-length");
             return (arrived.etag().isEmpty() || arrived.etag().equals(head.etag()))
-                    && (changed.isEmpty() || changed.equals(head.field("last-modified")))
-                    && (length.isEmpty() || length.equals(head.field("content-length")));
+                    && (changed.isEmpty() || changed.equals(head.header("last-modified")))
+                    && (length.isEmpty() || length.equals(head.header("content-length")));
         }
 
         @Override

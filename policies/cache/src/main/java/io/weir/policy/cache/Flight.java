@@ -1,8 +1,8 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.cache.CacheStores.Peering;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.CacheStores.CachePeers;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /** A fetch in progress that other requests wait for. Thread-safe. */
 final class Flight {
     /** How often waiters recheck the fetch. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final AtomicLong NUMBERS = new AtomicLong(System.nanoTime());
 
     private final LongSupplier clock;
     private final long number = NUMBERS.incrementAndGet();
     private final String key;
-    private final Place place;
+    private final PurgeTarget place;
     private final Set<Waiter> waiters = new LinkedHashSet<>(4);
     private boolean over;
     private volatile @Nullable ArrivingResponse arriving;
@@ -35,7 +35,7 @@ final class Flight {
     private volatile boolean fetchedHere;
 
     /** @param place the purge attributes known before the response */
-    Flight(String key, Place place, LongSupplier clock) {
+    Flight(String key, PurgeTarget place, LongSupplier clock) {
         this.clock = clock;
         this.key = key;
         this.place = place;
@@ -74,7 +74,7 @@ final class Flight {
         return variantKey;
     }
 
-    void isAlsoUnder(String newKey) {
+    void setVariantKey(String newKey) {
         variantKey = newKey;
     }
 
@@ -83,7 +83,7 @@ final class Flight {
         return number;
     }
 
-    Place place() {
+    PurgeTarget place() {
         return place;
     }
 
@@ -95,9 +95,9 @@ final class Flight {
     }
 
     /** Records a peer's report that the fetch is in progress, which is valid for a limited time. */
-    void told() {
+    void onPeerProgress() {
         if (!fetchedHere) {
-            fetchedUntil = clock.getAsLong() + Peering.PATIENCE.toNanos();
+            fetchedUntil = clock.getAsLong() + CachePeers.SILENCE_TIMEOUT.toNanos();
             fetched = true;
         }
     }
@@ -106,19 +106,19 @@ final class Flight {
      * Whether some node is confirmed to be fetching. Only then is progress reported to peers; otherwise a cycle of
      * waiting nodes could keep itself alive.
      */
-    boolean isFetched() {
+    boolean isBeingFetched() {
         return fetched && clock.getAsLong() - fetchedUntil < 0;
     }
 
     /** Whether there is something to wait for; see {@link #await}. */
-    boolean isUnderWay(boolean forAll) {
-        boolean overdue = fetchedHere && !isFetched();
-        return !overdue && !outdated && !isLanded() && (forAll || arriving == null);
+    boolean isPending(boolean forAll) {
+        boolean overdue = fetchedHere && !isBeingFetched();
+        return !overdue && !outdated && !isComplete() && (forAll || arriving == null);
     }
 
     /**
      * Runs {@code then} on the exchange's loop when the response starts, the fetch ends, or it is time to recheck
-     * {@link #isUnderWay}. Never runs it within this call.
+     * {@link #isPending}. Never runs it within this call.
      *
      * @param forAll waits for the complete body
      */
@@ -127,14 +127,14 @@ final class Flight {
         synchronized (this) {
             if (!over && (forAll || arriving == null)) {
                 waiters.add(waiter);
-                exchange.background().schedule(LOOK, () -> look(waiter));
+                exchange.background().schedule(RECHECK_INTERVAL, () -> recheck(waiter));
                 return;
             }
         }
         waiter.loop.execute(waiter);
     }
 
-    private void look(Waiter waiter) {
+    private void recheck(Waiter waiter) {
         synchronized (this) {
             waiters.remove(waiter);
         }
@@ -151,7 +151,7 @@ final class Flight {
     }
 
     /** Records the peer being queried; empty for none. */
-    void asks(String member) {
+    void awaitPeer(String member) {
         asking = member;
     }
 
@@ -160,7 +160,7 @@ final class Flight {
         return !member.isEmpty() && asking.equals(member);
     }
 
-    synchronized boolean isLanded() {
+    synchronized boolean isComplete() {
         return over;
     }
 
@@ -180,7 +180,7 @@ final class Flight {
         told.forEach(waiter -> waiter.loop.execute(waiter));
     }
 
-    void land() {
+    void complete() {
         synchronized (this) {
             over = true;
         }

@@ -175,7 +175,7 @@ final class GrowingBody implements LiveAnswer.Body {
     }
 
     /** Accumulates the body of a response being stored. Confined to the exchange's loop. */
-    static final class Filling {
+    static final class BodyAccumulator {
         /** Larger bodies are kept off-heap, so that they can be sent without copying. */
         private static final int DIRECT = 16 * 1024;
 
@@ -184,7 +184,7 @@ final class GrowingBody implements LiveAnswer.Body {
         private long reserved;
         private boolean active;
 
-        Filling(CacheStore store) {
+        BodyAccumulator(CacheStore store) {
             this.store = store;
         }
 

@@ -67,8 +67,8 @@ public final class InvalidationFilter implements Filter {
                 StoredHead answer = StoredHead.of(head, 0);
                 Set<String> targets = new LinkedHashSet<>();
                 targets.add(target);
-                named(answer.field("location"), targets);
-                named(answer.field("content-location"), targets);
+                named(answer.header("location"), targets);
+                named(answer.header("content-location"), targets);
                 targets.stream()
                         .flatMap(one -> same.targets(one).stream())
                         .distinct()

@@ -37,7 +37,7 @@ final class KeyRule {
     private static final Set<String> OF_CONNECTIONS =
             Set.of("", "close", "keep-alive", "upgrade", "http2-settings", "te", "trailer", "proxy-connection");
 
-    private final OwnFields own = new OwnFields();
+    private final GatewaySetHeaders own = new GatewaySetHeaders();
 
     private final Optional<List<String>> query;
     private final List<FieldName> headers;
@@ -54,7 +54,7 @@ final class KeyRule {
     }
 
     /** Headers that the gateway sets itself. */
-    OwnFields own() {
+    GatewaySetHeaders own() {
         return own;
     }
 
@@ -73,11 +73,11 @@ final class KeyRule {
                 return true;
             }
         }
-        return hidesFields(head);
+        return hidesHeaders(head);
     }
 
     /** Headers named in {@code Connection} are not forwarded (RFC 9110 §7.6.1). */
-    private static boolean hidesFields(RequestHead head) {
+    private static boolean hidesHeaders(RequestHead head) {
         String named = head.joined(CONNECTION, ",");
         if (named == null) {
             return false;
@@ -123,7 +123,7 @@ final class KeyRule {
     }
 
     /** Unkeyed parameters. They must not reach the backend, whose response could depend on them. */
-    List<String> surplus(FilterContext exchange, RouteKey route) {
+    List<String> unkeyedParameters(FilterContext exchange, RouteKey route) {
         RequestHead head = exchange.head();
         if (query.isEmpty() || head.queryStart() == head.queryEnd()) {
             return List.of();
@@ -159,7 +159,7 @@ final class KeyRule {
         }
         if (consumer) {
             ConsumerPlan caller = exchange.consumer();
-            key.append('\n').append(caller == null ? "" : told(caller));
+            key.append('\n').append(caller == null ? "" : consumerKey(caller));
         }
         if (reads) {
             read(exchange, route, key);
@@ -168,13 +168,13 @@ final class KeyRule {
     }
 
     /** All consumer attributes that backends see, so that leaving a group also changes the key. */
-    private static String told(ConsumerPlan caller) {
+    private static String consumerKey(ConsumerPlan caller) {
         String groups = caller.groups().isEmpty() ? "" : String.join(",", new TreeSet<>(caller.groups()));
         return "=" + caller.name() + "\n" + groups + "\n" + caller.plan();
     }
 
     /** Whether responses to anonymous requests may serve this one only if marked as shared. */
-    boolean isApart(FilterContext exchange) {
+    boolean isSharedOnly(FilterContext exchange) {
         boolean known = exchange.identity() != null || Asked.has(exchange.head(), Asked.AUTHORIZATION);
         boolean ofItsOwn = consumer && exchange.consumer() != null;
         return known && authenticated && !ofItsOwn;
@@ -201,7 +201,7 @@ final class KeyRule {
      * Request headers that the gateway sets. The client's values never reach a backend, so they cannot select a
      * variant. Thread-safe.
      */
-    static final class OwnFields {
+    static final class GatewaySetHeaders {
         private static final Set<String> ALWAYS =
                 Set.of("x-forwarded-for", "x-request-id", "client-cert", "client-cert-chain");
 
@@ -234,7 +234,7 @@ final class KeyRule {
         }
 
         /** Whether the backend gets identity data beyond the consumer, such as a claim or auth server headers. */
-        boolean tellMore(FilterContext exchange) {
+        boolean hasExtraIdentity(FilterContext exchange) {
             for (FieldName name : identity) {
                 if (!name.toString().startsWith(OF_CONSUMER)
                         && exchange.request().header(name) != null) {

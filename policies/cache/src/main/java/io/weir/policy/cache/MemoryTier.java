@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import io.weir.policy.cache.Entry.EntryBytes;
-import io.weir.policy.cache.Entry.Routes;
+import io.weir.policy.cache.Entry.RouteIds;
 import io.weir.policy.cache.memory.Slabs;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,11 +26,11 @@ final class MemoryTier {
     private final Entry.Memory memory;
     private final Cache<Slot, Slot> slots;
     private final Decoded decoded;
-    private final Figures figures;
+    private final Figures stats;
 
     MemoryTier(long most, Figures figures) {
-        this.figures = figures;
-        memory = new Entry.Memory(new Slabs(most), new Routes());
+        this.stats = figures;
+        memory = new Entry.Memory(new Slabs(most), new RouteIds());
         decoded = new Decoded(most);
         slots = Caffeine.newBuilder()
                 .maximumWeight(most - most / LEFT_FREE)
@@ -47,9 +47,9 @@ final class MemoryTier {
         if (cause == RemovalCause.SIZE) {
             boolean stale =
                     slot instanceof Entry entry && EntryBytes.isStale(entry.slab(), entry.at(), System.nanoTime());
-            (stale ? figures.expired : figures.evicted).increment();
+            (stale ? stats.expired : stats.evicted).increment();
         } else if (cause == RemovalCause.REPLACED) {
-            figures.replaced.increment();
+            stats.replaced.increment();
         }
         slot.removed();
     }
@@ -58,7 +58,7 @@ final class MemoryTier {
     @Nullable
     Held find(String key) {
         Slot slot = slots.getIfPresent(new Slot(Slot.hash(key)));
-        if (slot instanceof Signpost signpost) {
+        if (slot instanceof VaryEntry signpost) {
             return signpost.key().equals(key) ? signpost.variants() : null;
         }
         if (!(slot instanceof Entry entry)) {
@@ -116,20 +116,20 @@ final class MemoryTier {
                 .orElse(List.of());
         for (Slot slot : coldest) {
             if (slots.asMap().remove(slot, slot)) {
-                figures.evicted.increment();
+                stats.evicted.increment();
             }
         }
         return !coldest.isEmpty();
     }
 
     /** Updates the Vary index of a URL. */
-    Variants differ(String key, Function<@Nullable Variants, Variants> change) {
-        Signpost[] result = new Signpost[1];
+    Variants updateVariants(String key, Function<@Nullable Variants, Variants> change) {
+        VaryEntry[] result = new VaryEntry[1];
         slots.asMap().compute(new Slot(Slot.hash(key)), (any, before) -> {
-            Signpost known =
-                    before instanceof Signpost signpost && signpost.key().equals(key) ? signpost : null;
+            VaryEntry known =
+                    before instanceof VaryEntry signpost && signpost.key().equals(key) ? signpost : null;
             Variants now = change.apply(known == null ? null : known.variants());
-            result[0] = known != null && known.variants().equals(now) ? known : new Signpost(key, now);
+            result[0] = known != null && known.variants().equals(now) ? known : new VaryEntry(key, now);
             return result[0];
         });
         return result[0].variants();
@@ -211,13 +211,13 @@ final class MemoryTier {
     }
 
     /** Stored under the key of a URL whose responses vary. */
-    private static final class Signpost extends Slot {
+    private static final class VaryEntry extends Slot {
         private static final int OVERHEAD = 500;
 
         private final String key;
         private final Variants variants;
 
-        Signpost(String key, Variants variants) {
+        VaryEntry(String key, Variants variants) {
             super(hash(key));
             this.key = key;
             this.variants = variants;

@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook.CachePeer;
-import io.weir.policy.cache.PeerWords.PeerAsk;
+import io.weir.policy.cache.PeerWords.PeerCacheRequest;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -31,35 +31,35 @@ public final class PeerDoor implements Filter {
         this.stores = stores;
     }
 
-    private record Question(CacheStore store, PeerAsk ask, Asked asked) {}
+    private record PeerLookup(CacheStore store, PeerCacheRequest ask, Asked asked) {}
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
         String text = head.field(PeerWords.ASK);
         if (PeerWords.ALIVE.equals(text) && isPeer(head)) {
-            return say(exchange, PeerWords.ALIVE);
+            return replyStatus(exchange, PeerWords.ALIVE);
         }
-        PeerAsk ask = text == null ? null : PeerAsk.parse(text);
+        PeerCacheRequest ask = text == null ? null : PeerCacheRequest.parse(text);
         if (ask == null || head.method() != Method.GET || exchange.body().length() != 0 || !isPeer(head)) {
             exchange.deny(NOT_A_PEER);
             return Outcome.ANSWERED;
         }
         CacheStore store = stores.named(ask.policy(), ask.print());
         if (store == null || !store.isCurrent()) {
-            return say(exchange, PeerWords.ALONE);
+            return replyStatus(exchange, PeerWords.ALONE);
         }
-        return look(exchange, new Question(store, ask, Asked.byPeer(head, ask)), 0);
+        return lookup(exchange, new PeerLookup(store, ask, Asked.byPeer(head, ask)), 0);
     }
 
     /** Loads from disk first, as for client requests. */
-    private Outcome look(FilterContext exchange, Question question, int loads) {
+    private Outcome lookup(FilterContext exchange, PeerLookup question, int loads) {
         CacheStore store = question.store;
         String key = loads == CacheFilter.MAX_LOADS ? null : store.onDisk(question.asked, exchange.head());
         if (key == null) {
-            return answer(exchange, question, 0);
+            return reply(exchange, question, 0);
         }
-        store.load(key, exchange.loop(), found -> exchange.resume(look(exchange, question, loads + 1)));
+        store.load(key, exchange.loop(), found -> exchange.resume(lookup(exchange, question, loads + 1)));
         return Outcome.WAIT;
     }
 
@@ -72,27 +72,27 @@ public final class PeerDoor implements Filter {
                         expected.getBytes(StandardCharsets.ISO_8859_1), shown.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    private Outcome answer(FilterContext exchange, Question question, int waits) {
+    private Outcome reply(FilterContext exchange, PeerLookup question, int waits) {
         CacheStore store = question.store;
         Stored stored = store.find(question.asked, exchange.head());
         if (stored != null) {
             Reuse reuse = Reuse.of(question.asked.control(), stored.at(System.nanoTime()));
             if (reuse == Reuse.FRESH || reuse == Reuse.STALE) {
-                Outcome given = give(exchange, question, stored);
+                Outcome given = serve(exchange, question, stored);
                 if (given == Outcome.ANSWERED) {
                     return given;
                 }
             }
         }
-        if (store.isPassing(question.asked.flight())) {
-            return say(exchange, PeerWords.PASS);
+        if (store.isPassing(question.asked.coalescingKey())) {
+            return replyStatus(exchange, PeerWords.PASS);
         }
-        return question.ask.kind() == PeerAsk.Kind.PULL
+        return question.ask.kind() == PeerCacheRequest.Kind.PULL
                 ? join(exchange, question, store.flight(store.flightKey(question.asked, exchange.head())), waits)
                 : joinOrGrant(exchange, question, stored, waits);
     }
 
-    private Outcome joinOrGrant(FilterContext exchange, Question question, @Nullable Stored stale, int waits) {
+    private Outcome joinOrGrant(FilterContext exchange, PeerLookup question, @Nullable Stored stale, int waits) {
         CacheStore store = question.store;
         Flight own = store.flight(question.asked, exchange.head());
         boolean leaving = stores.isLeaving();
@@ -106,27 +106,28 @@ public final class PeerDoor implements Filter {
         }
         CachePeer peer = store.peering().peer(question.ask.from());
         if (peer == null) {
-            store.land(own);
-            return say(exchange, PeerWords.ALONE);
+            store.complete(own);
+            return replyStatus(exchange, PeerWords.ALONE);
         }
         pull(exchange, question, own, stale, peer);
-        return say(exchange, PeerWords.FILL);
+        return replyStatus(exchange, PeerWords.FILL);
     }
 
     /** Copies the response that the peer is about to fetch into this node's cache. */
     private static void pull(
-            FilterContext exchange, Question question, Flight own, @Nullable Stored stale, CachePeer peer) {
+            FilterContext exchange, PeerLookup question, Flight own, @Nullable Stored stale, CachePeer peer) {
         CacheStore store = question.store;
         Asked asked = question.asked;
         RequestHead selecting = PeerWords.copy(exchange.head(), asked);
-        PeerAsk ask = store.ask(PeerAsk.Kind.PULL, store.peering().circle().self(), question.ask.flight(), asked);
-        byte[] request = PeerWords.question(selecting, asked, ask, peer, Fetch.conditions(stale));
+        PeerCacheRequest ask = store.peerRequest(
+                PeerCacheRequest.Kind.PULL, store.peering().circle().self(), question.ask.flight(), asked);
+        byte[] request = PeerWords.request(selecting, asked, ask, peer, Fetch.conditions(stale));
         Pulled pulled = new Pulled(store, asked, own);
         new Transfer(store, exchange, peer, asked, selecting, own, stale, false, pulled).begin(request);
     }
 
     /** Releases local waiters if the pull fails. */
-    private record Pulled(CacheStore store, Asked asked, Flight flight) implements Transfer.Told {
+    private record Pulled(CacheStore store, Asked asked, Flight flight) implements Transfer.TransferListener {
         @Override
         public void waiting() {}
 
@@ -139,72 +140,74 @@ public final class PeerDoor implements Filter {
         @Override
         public void nothing(String word) {
             if (word.equals(PeerWords.PASS)) {
-                store.pass(asked.flight());
+                store.pass(asked.coalescingKey());
             }
-            store.land(flight);
+            store.complete(flight);
         }
 
         @Override
         public void failed() {
-            store.land(flight);
+            store.complete(flight);
         }
     }
 
-    private Outcome join(FilterContext exchange, Question question, @Nullable Flight flight, int waits) {
-        boolean pulls = question.ask.kind() == PeerAsk.Kind.PULL;
-        if (flight == null || isInVain(question.ask, flight) || waits == (pulls ? MAX_PULL_WAITS : MAX_WAITS)) {
-            return say(exchange, PeerWords.ALONE);
+    private Outcome join(FilterContext exchange, PeerLookup question, @Nullable Flight flight, int waits) {
+        boolean pulls = question.ask.kind() == PeerCacheRequest.Kind.PULL;
+        if (flight == null || cannotJoin(question.ask, flight) || waits == (pulls ? MAX_PULL_WAITS : MAX_WAITS)) {
+            return replyStatus(exchange, PeerWords.ALONE);
         }
-        if (flight.isFetched()) {
+        if (flight.isBeingFetched()) {
             exchange.response().sendProcessing();
         }
         flight.await(
-                exchange, question.asked.conditional(), () -> exchange.resume(goOn(exchange, question, flight, waits)));
+                exchange,
+                question.asked.conditional(),
+                () -> exchange.resume(resume(exchange, question, flight, waits)));
         return Outcome.WAIT;
     }
 
     /** Whether joining would deadlock, or the pull refers to a different fetch. */
-    private static boolean isInVain(PeerAsk ask, Flight flight) {
-        return ask.kind() == PeerAsk.Kind.PULL ? flight.number() != ask.flight() : flight.waitsFor(ask.from());
+    private static boolean cannotJoin(PeerCacheRequest ask, Flight flight) {
+        return ask.kind() == PeerCacheRequest.Kind.PULL ? flight.number() != ask.flight() : flight.waitsFor(ask.from());
     }
 
     /** Continues after a wait: the response has started, the fetch has ended, or it is still pending. */
-    private Outcome goOn(FilterContext exchange, Question question, Flight flight, int waits) {
+    private Outcome resume(FilterContext exchange, PeerLookup question, Flight flight, int waits) {
         CacheStore store = question.store;
         boolean whole = question.asked.conditional();
-        if (store.isUnderWay(flight, whole)) {
-            return answer(exchange, question, waits);
+        if (store.isPending(flight, whole)) {
+            return reply(exchange, question, waits);
         }
         ArrivingResponse arriving = store.begun(flight, whole);
         return arriving != null && arriving.fits(question.asked, exchange.head())
-                ? give(exchange, store, arriving)
-                : answer(exchange, question, waits + 1);
+                ? serve(exchange, store, arriving)
+                : reply(exchange, question, waits + 1);
     }
 
     /** Returns {@link Outcome#CONTINUE} if the entry was removed concurrently. */
-    private Outcome give(FilterContext exchange, Question question, Stored stored) {
+    private Outcome serve(FilterContext exchange, PeerLookup question, Stored stored) {
         CacheStore store = question.store;
-        if (!StoredAnswers.give(exchange, question.asked, stored)) {
+        if (!StoredAnswers.send(exchange, question.asked, stored)) {
             return Outcome.CONTINUE;
         }
-        store.figures.peerServed.increment();
-        tell(exchange, PeerWords.HIT, store.outlived(stored), stored);
+        store.stats.peerServed.increment();
+        addPeerHeaders(exchange, PeerWords.HIT, store.precedingPurges(stored), stored);
         return Outcome.ANSWERED;
     }
 
-    private static Outcome give(FilterContext exchange, CacheStore store, ArrivingResponse arriving) {
-        store.figures.peerServed.increment();
-        tell(exchange, PeerWords.LIVE, store.outlived(arriving.entry()), arriving.entry());
+    private static Outcome serve(FilterContext exchange, CacheStore store, ArrivingResponse arriving) {
+        store.stats.peerServed.increment();
+        addPeerHeaders(exchange, PeerWords.LIVE, store.precedingPurges(arriving.entry()), arriving.entry());
         exchange.response().serve(arriving.forPeer());
         return Outcome.ANSWERED;
     }
 
-    private static void tell(FilterContext exchange, String word, String outlived, Stored stored) {
+    private static void addPeerHeaders(FilterContext exchange, String word, String outlived, Stored stored) {
         exchange.response().addHeader("weir-peer", word + " " + outlived);
         exchange.response().addHeader("age", Long.toString(stored.age(System.nanoTime())));
     }
 
-    private static Outcome say(FilterContext exchange, String word) {
+    private static Outcome replyStatus(FilterContext exchange, String word) {
         exchange.response().addHeader("weir-peer", word);
         exchange.response().send(204, "", NOTHING);
         return Outcome.ANSWERED;

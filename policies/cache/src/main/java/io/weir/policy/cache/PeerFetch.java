@@ -4,7 +4,7 @@ import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.CachePeer;
-import io.weir.policy.cache.PeerWords.PeerAsk;
+import io.weir.policy.cache.PeerWords.PeerCacheRequest;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;
@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * Requests a response from the key's owner, and from its successors if it does not reply, before going to the backend.
  * Confined to the exchange's loop.
  */
-final class PeerFetch implements Transfer.Told {
-    private static final int MAX_ASKED = 3;
+final class PeerFetch implements Transfer.TransferListener {
+    private static final int MAX_PEERS = 3;
 
     private final CacheStore store;
     private final FilterContext exchange;
     private final Asked asked;
     private final Flight flight;
     private final @Nullable Stored stale;
-    private final Then then;
+    private final PeerFetchCallback then;
     private final RequestHead selecting;
     private final PeerBook.Circle circle;
     private final List<String> ranking;
@@ -30,9 +30,9 @@ final class PeerFetch implements Transfer.Told {
     private String member = "";
 
     /** Continues the exchange. Never called within {@link #begin}. */
-    interface Then {
+    interface PeerFetchCallback {
         /** The response is available from the pending fetch, streaming or complete. */
-        void given(String word);
+        void onServed(String word);
 
         /**
          * The exchange must go to the backend.
@@ -49,7 +49,7 @@ final class PeerFetch implements Transfer.Told {
             Flight flight,
             @Nullable Stored stale,
             PeerBook.Circle circle,
-            Then then) {
+            PeerFetchCallback then) {
         this.store = store;
         this.exchange = exchange;
         this.asked = asked;
@@ -57,13 +57,18 @@ final class PeerFetch implements Transfer.Told {
         this.stale = stale;
         this.circle = circle;
         this.then = then;
-        this.ranking = Rendezvous.cacheRanking(asked.flight(), circle.members());
+        this.ranking = Rendezvous.cacheRanking(asked.coalescingKey(), circle.members());
         this.selecting = PeerWords.copy(exchange.head(), asked);
     }
 
     /** Returns false if this node owns the key or no peer is available. */
     static boolean begin(
-            CacheStore store, FilterContext exchange, Asked asked, Flight flight, @Nullable Stored stale, Then then) {
+            CacheStore store,
+            FilterContext exchange,
+            Asked asked,
+            Flight flight,
+            @Nullable Stored stale,
+            PeerFetchCallback then) {
         PeerBook.Circle circle = store.peering().circle();
         RequestHead head = exchange.head();
         if (!isShared(store, asked, circle) || PeerWords.isTooLarge(head)) {
@@ -73,10 +78,10 @@ final class PeerFetch implements Transfer.Told {
     }
 
     /** Whether a peer should be queried first. */
-    static boolean isOfUse(CacheStore store, Asked asked) {
+    static boolean shouldQueryPeer(CacheStore store, Asked asked) {
         PeerBook.Circle circle = store.peering().circle();
         return isShared(store, asked, circle)
-                && !Rendezvous.cacheRanking(asked.flight(), circle.members())
+                && !Rendezvous.cacheRanking(asked.coalescingKey(), circle.members())
                         .get(0)
                         .equals(circle.self());
     }
@@ -87,25 +92,25 @@ final class PeerFetch implements Transfer.Told {
 
     /** Returns false if no peer is left. */
     private boolean ask() {
-        while (next < MAX_ASKED && next < ranking.size()) {
+        while (next < MAX_PEERS && next < ranking.size()) {
             member = ranking.get(next++);
             if (member.equals(circle.self())) {
                 break;
             }
             CachePeer peer = store.peering().peer(member);
             if (peer != null) {
-                flight.asks(member);
+                flight.awaitPeer(member);
                 ask(peer);
                 return true;
             }
         }
-        flight.asks("");
+        flight.awaitPeer("");
         return false;
     }
 
     private void ask(CachePeer peer) {
-        PeerAsk ask = store.ask(PeerAsk.Kind.ASK, circle.self(), flight.number(), asked);
-        byte[] question = PeerWords.question(selecting, asked, ask, peer, Fetch.conditions(stale));
+        PeerCacheRequest ask = store.peerRequest(PeerCacheRequest.Kind.ASK, circle.self(), flight.number(), asked);
+        byte[] question = PeerWords.request(selecting, asked, ask, peer, Fetch.conditions(stale));
         new Transfer(store, exchange, peer, asked, selecting, flight, stale, true, this).begin(question);
     }
 
@@ -117,29 +122,29 @@ final class PeerFetch implements Transfer.Told {
 
     @Override
     public void coming(String word) {
-        store.figures.peerHits.increment();
-        then.given(word);
+        store.stats.peerHits.increment();
+        then.onServed(word);
     }
 
     @Override
     public void renewed() {
-        store.figures.peerHits.increment();
-        then.given(PeerWords.HIT);
+        store.stats.peerHits.increment();
+        then.onServed(PeerWords.HIT);
     }
 
     @Override
     public void nothing(String word) {
-        store.figures.peerMisses.increment();
-        flight.asks("");
+        store.stats.peerMisses.increment();
+        flight.awaitPeer("");
         if (word.equals(PeerWords.PASS)) {
-            store.pass(asked.flight());
+            store.pass(asked.coalescingKey());
         }
         then.fill(!word.equals(PeerWords.PASS));
     }
 
     @Override
     public void failed() {
-        store.figures.peerFailures.increment();
+        store.stats.peerFailures.increment();
         store.peering().failed(member);
         if (ask()) {
             exchange.resume(Outcome.WAIT);

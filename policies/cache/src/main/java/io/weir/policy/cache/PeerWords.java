@@ -81,7 +81,7 @@ final class PeerWords {
     }
 
     /** @param conditions conditional header lines; may be empty */
-    static byte[] question(RequestHead head, Asked asked, PeerAsk ask, CachePeer peer, String conditions) {
+    static byte[] request(RequestHead head, Asked asked, PeerCacheRequest ask, CachePeer peer, String conditions) {
         StringBuilder lines = lines(head, asked, peer.token())
                 .append("weir-peer: ")
                 .append(peer.token())
@@ -115,7 +115,7 @@ final class PeerWords {
                 boolean veiled = salt != null && SECRETS.contains(' ' + name + ' ');
                 lines.append(name)
                         .append(": ")
-                        .append(veiled ? veiled(salt + value) : value)
+                        .append(veiled ? hashed(salt + value) : value)
                         .append("\r\n");
             }
         }
@@ -123,7 +123,7 @@ final class PeerWords {
     }
 
     /** Hashes a credential, since peers only need to compare it. */
-    private static String veiled(String secret) {
+    private static String hashed(String secret) {
         return Sha256.hex(secret.getBytes(StandardCharsets.ISO_8859_1));
     }
 
@@ -138,7 +138,7 @@ final class PeerWords {
      * @param flight the sender's fetch id or, for a pull, the receiver's
      * @param print the policy fingerprint; nodes share entries only if it matches
      */
-    record PeerAsk(
+    record PeerCacheRequest(
             Kind kind,
             String from,
             long flight,
@@ -170,13 +170,13 @@ final class PeerWords {
         }
 
         /** Null if malformed. */
-        static @Nullable PeerAsk parse(String text) {
+        static @Nullable PeerCacheRequest parse(String text) {
             String[] parts = text.split("\\.", -1);
             if (parts.length != PARTS) {
                 return null;
             }
             try {
-                return new PeerAsk(
+                return new PeerCacheRequest(
                         parts[0].equals("pull") ? Kind.PULL : Kind.ASK,
                         plain(parts[1]),
                         Long.parseLong(parts[2]),

@@ -16,7 +16,7 @@ final class PurgeLog {
     static final int KEPT = 1024;
 
     /** Limit on purge ids sent to a peer, newest first. A peer that misses one treats the response as purged. */
-    private static final int TOLD = 256;
+    private static final int MAX_SENT = 256;
 
     /** A node partitioned for this long is no longer a member. */
     private static final long SPREAD_NANOS = 15 * 60 * 1_000_000_000L;
@@ -54,7 +54,7 @@ final class PurgeLog {
             return true;
         }
         for (int i = now.latest.size() - (int) missing; i < now.latest.size(); i++) {
-            if (entry.place().isMeant(now.latest.get(i).purge)) {
+            if (entry.place().matches(now.latest.get(i).purge)) {
                 return true;
             }
         }
@@ -62,14 +62,14 @@ final class PurgeLog {
     }
 
     /** The dot-separated ids of matching purges up to {@code checked}. */
-    String outlived(Place place, long checked) {
+    String preceding(PurgeTarget place, long checked) {
         State now = state;
         StringBuilder names = new StringBuilder();
         int told = 0;
         int last = now.latest.size() - 1 - (int) Math.min(now.latest.size(), now.last - checked);
-        for (int i = last; i >= 0 && told < TOLD; i--) {
+        for (int i = last; i >= 0 && told < MAX_SENT; i--) {
             Entry entry = now.latest.get(i);
-            if (!entry.id.isEmpty() && place.isMeant(entry.purge)) {
+            if (!entry.id.isEmpty() && place.matches(entry.purge)) {
                 names.append(told++ == 0 ? "" : ".").append(entry.id);
             }
         }
@@ -77,11 +77,11 @@ final class PurgeLog {
     }
 
     /** Whether a matching purge is missing from {@code outlived}. */
-    boolean lacks(Place place, Set<String> outlived) {
+    boolean hasUnseen(PurgeTarget place, Set<String> outlived) {
         State now = state;
         for (Entry entry : now.latest) {
             boolean recent = System.nanoTime() - entry.atNanos < SPREAD_NANOS;
-            if (recent && !outlived.contains(entry.id) && place.isMeant(entry.purge)) {
+            if (recent && !outlived.contains(entry.id) && place.matches(entry.purge)) {
                 return true;
             }
         }
@@ -95,17 +95,17 @@ final class PurgeLog {
      * @param target the path and keyed query
      * @param tags from {@code Cache-Tag} and {@code Surrogate-Key}
      */
-    record Place(String authority, String target, List<String> tags) {
+    record PurgeTarget(String authority, String target, List<String> tags) {
         /** @param key the cache key: {@link Asked#primary}, optionally followed by a newline and variant data */
-        static Place of(String key, List<String> tags) {
+        static PurgeTarget of(String key, List<String> tags) {
             int slash = key.indexOf('/');
             int end = key.indexOf('\n');
             int to = end < 0 ? key.length() : end;
             int from = slash < 0 || slash > to ? to : slash;
-            return new Place(key.substring(1, from), key.substring(from, to), tags);
+            return new PurgeTarget(key.substring(1, from), key.substring(from, to), tags);
         }
 
-        boolean isMeant(Purge purge) {
+        boolean matches(Purge purge) {
             return switch (purge.kind()) {
                 case ALL -> true;
                 case TAG -> tags.contains(purge.value());

@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.StoredBody;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.Reuse;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ final class Stored implements Held {
     private final @Nullable Entry entry;
     private final String key;
     private final String route;
-    private final Place place;
+    private final PurgeTarget place;
     private final StoredHead head;
     private final StoredBody body;
     private final byte[] headBytes;
@@ -35,7 +35,7 @@ final class Stored implements Held {
      */
     Stored(
             String route,
-            Place place,
+            PurgeTarget place,
             StoredHead head,
             StoredBody body,
             long lifetime,
@@ -61,7 +61,7 @@ final class Stored implements Held {
             StoredBody body,
             String key,
             String route,
-            Place place,
+            PurgeTarget place,
             StoredHead head,
             byte[] headBytes,
             long lifetime,
@@ -96,7 +96,7 @@ final class Stored implements Held {
         return route;
     }
 
-    Place place() {
+    PurgeTarget place() {
         return place;
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Serves a stored response in full, without a body, as a range or as a 304. */
 final class StoredAnswers {
     /** RFC 9110 §15.4.5. */
-    private static final Set<String> OF_A_304 = Set.of(
+    private static final Set<String> KEPT_IN_304 = Set.of(
             "cache-control",
             "content-location",
             "date",
@@ -45,16 +45,16 @@ final class StoredAnswers {
      * @param why the forward reason of a coalesced request; empty if it did not wait
      */
     static boolean serve(FilterContext exchange, Asked asked, Stored stored, boolean fresh, String why) {
-        if (!give(exchange, asked, stored)) {
+        if (!send(exchange, asked, stored)) {
             return false;
         }
-        said(exchange, stored, why);
+        addCacheHeaders(exchange, stored, why);
         exchange.log().cache(fresh ? "hit" : "stale");
         return true;
     }
 
     /** Returns false if the entry was removed concurrently, which cannot happen if the caller retains it. */
-    static boolean give(FilterContext exchange, Asked asked, Stored stored) {
+    static boolean send(FilterContext exchange, Asked asked, Stored stored) {
         if (!stored.body().retain()) {
             return false;
         }
@@ -68,12 +68,12 @@ final class StoredAnswers {
 
     /** Serves a response that is still arriving. */
     static void serve(FilterContext exchange, ArrivingResponse arriving, String why) {
-        said(exchange, arriving.entry(), why);
+        addCacheHeaders(exchange, arriving.entry(), why);
         exchange.log().cache("hit");
         exchange.response().serve(arriving.forClient());
     }
 
-    private static void said(FilterContext exchange, Stored entry, String why) {
+    private static void addCacheHeaders(FilterContext exchange, Stored entry, String why) {
         long ttl = age(exchange, entry);
         if (why.isEmpty()) {
             CacheStatus.hit(exchange, ttl);
@@ -123,7 +123,7 @@ final class StoredAnswers {
 
     private static byte[] notModified(StoredHead of) {
         List<Line> lines = of.lines().stream()
-                .filter(line -> OF_A_304.stream().anyMatch(line::is))
+                .filter(line -> KEPT_IN_304.stream().anyMatch(line::is))
                 .toList();
         return StoredHead.bytes(304, "Not Modified", lines);
     }
@@ -135,50 +135,50 @@ final class StoredAnswers {
 
         private CacheStatus() {}
 
-        private static void say(FilterContext exchange, String parameters) {
+        private static void add(FilterContext exchange, String parameters) {
             exchange.response().addHeader(NAME, CACHE + parameters);
         }
 
         /** Served from the store. {@code ttl} is the remaining freshness in seconds, negative if stale. */
         static void hit(FilterContext exchange, long ttl) {
-            say(exchange, "; hit; ttl=" + ttl);
+            add(exchange, "; hit; ttl=" + ttl);
         }
 
         /** Served from another request's fetch. */
         static void collapsed(FilterContext exchange, String why, long ttl) {
-            say(exchange, "; fwd=" + why + "; collapsed; ttl=" + ttl);
+            add(exchange, "; fwd=" + why + "; collapsed; ttl=" + ttl);
         }
 
         /** The backend revalidated the entry. */
-        static void confirmed(FilterContext exchange, String why, long ttl, String detail) {
-            say(exchange, "; fwd=" + why + "; fwd-status=304; ttl=" + ttl + detail(detail));
+        static void revalidated(FilterContext exchange, String why, long ttl, String detail) {
+            add(exchange, "; fwd=" + why + "; fwd-status=304; ttl=" + ttl + detail(detail));
         }
 
         /** Served stale after a backend failure. {@code status} is 0 if there was no response. */
-        static void rescued(FilterContext exchange, String why, int status, long ttl) {
-            say(
+        static void staleOnError(FilterContext exchange, String why, int status, long ttl) {
+            add(
                     exchange,
                     "; fwd=" + why + (status == 0 ? "" : "; fwd-status=" + status) + "; ttl=" + ttl
                             + detail("stale-if-error"));
         }
 
         static void stored(FilterContext exchange, String why, int status) {
-            say(exchange, "; fwd=" + why + "; fwd-status=" + status + "; stored");
+            add(exchange, "; fwd=" + why + "; fwd-status=" + status + "; stored");
         }
 
         /** A peer had the response stored ({@code hit}) or was receiving it ({@code live}). */
         static void peer(FilterContext exchange, String why, int status, String word) {
-            say(exchange, "; fwd=" + why + "; fwd-status=" + status + "; stored; detail=peer-" + word);
+            add(exchange, "; fwd=" + why + "; fwd-status=" + status + "; stored; detail=peer-" + word);
         }
 
         /** An empty {@code detail} is omitted. */
         static void forwarded(FilterContext exchange, String why, int status, String detail) {
-            say(exchange, "; fwd=" + why + "; fwd-status=" + status + detail(detail));
+            add(exchange, "; fwd=" + why + "; fwd-status=" + status + detail(detail));
         }
 
         /** The response bypasses the cache. */
         static void passed(FilterContext exchange, String why, String detail) {
-            say(exchange, "; fwd=" + why + detail(detail));
+            add(exchange, "; fwd=" + why + detail(detail));
         }
 
         private static String detail(String word) {
@@ -189,7 +189,7 @@ final class StoredAnswers {
     /** Serves ranges of a stored response (RFC 9110 §14, §15.3.7, §15.5.17), several as {@code multipart/byteranges}. */
     private static final class RangedAnswers {
         /** The headers kept in a 416. Others describe the full response or could get the 416 cached in its place. */
-        private static final Set<String> OF_A_416 = Set.of("date", "vary");
+        private static final Set<String> KEPT_IN_416 = Set.of("date", "vary");
 
         private RangedAnswers() {}
 
@@ -199,7 +199,7 @@ final class StoredAnswers {
             ByteRanges ranges = ByteRanges.parse(asked, whole);
             return switch (ranges.kind()) {
                 case WHOLE -> null;
-                case UNSATISFIABLE -> nowhere(stored, whole);
+                case UNSATISFIABLE -> unsatisfiable(stored, whole);
                 case PARTS ->
                     ranges.parts().size() == 1
                             ? one(stored, ranges.parts().get(0), whole)
@@ -207,10 +207,10 @@ final class StoredAnswers {
             };
         }
 
-        private static ServedAnswer nowhere(Stored stored, long whole) {
+        private static ServedAnswer unsatisfiable(Stored stored, long whole) {
             List<Line> lines = new ArrayList<>();
             for (Line line : stored.head().lines()) {
-                if (OF_A_416.stream().anyMatch(line::is)) {
+                if (KEPT_IN_416.stream().anyMatch(line::is)) {
                     lines.add(line);
                 }
             }
@@ -249,7 +249,7 @@ final class StoredAnswers {
         private static ServedAnswer several(Stored stored, List<ByteRanges.Part> parts, long whole) {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             String boundary = "weir-%016x%016x".formatted(random.nextLong(), random.nextLong());
-            String type = stored.head().field("content-type");
+            String type = stored.head().header("content-type");
             List<PartsBody.Piece> pieces = new ArrayList<>();
             for (ByteRanges.Part part : parts) {
                 pieces.add(text("\r\n--" + boundary + "\r\n"

@@ -45,7 +45,7 @@ record StoredHead(
     private static final Set<String> NOT_MERGED = Set.of("content-encoding", "content-range", "content-length");
 
     /** Caching headers meant for all recipients, which {@code Connection} must not name (RFC 9110 §7.6.1). */
-    private static final Set<String> FOR_ALL = Set.of("cache-control", "cdn-cache-control", "vary");
+    private static final Set<String> END_TO_END = Set.of("cache-control", "cdn-cache-control", "vary");
 
     private static final String ANYTHING = "*";
     /** With more Vary headers, hits would be too unlikely. */
@@ -68,7 +68,7 @@ record StoredHead(
             String name = text(head, fields.nameStart(field), fields.nameEnd(field));
             if (!fields.isNamedByConnection(field)) {
                 lines.add(new Line(name, text(head, fields.valueStart(field), fields.valueEnd(field))));
-            } else if (FOR_ALL.contains(name.toLowerCase(Locale.ROOT))) {
+            } else if (END_TO_END.contains(name.toLowerCase(Locale.ROOT))) {
                 lines.add(new Line("Vary", ANYTHING)); // uncacheable: a dropped caching header cannot be honored later
             }
         }
@@ -110,7 +110,7 @@ record StoredHead(
     }
 
     /** The header's comma-joined values; empty if absent. */
-    String field(String name) {
+    String header(String name) {
         return joined(lines, name);
     }
 
@@ -154,7 +154,7 @@ record StoredHead(
         if (isTakenOut("vary") && has("vary")) {
             names.add(ANYTHING);
         }
-        for (String name : field("vary").toLowerCase(Locale.ROOT).split(",", -1)) {
+        for (String name : header("vary").toLowerCase(Locale.ROOT).split(",", -1)) {
             if (!name.isBlank()) {
                 names.add(isToken(name.strip()) ? name.strip() : ANYTHING);
             }
@@ -168,7 +168,7 @@ record StoredHead(
 
     List<String> tags() {
         List<String> tags = new ArrayList<>();
-        for (String tag : (field("cache-tag") + " " + field("surrogate-key")).split("[, ]+")) {
+        for (String tag : (header("cache-tag") + " " + header("surrogate-key")).split("[, ]+")) {
             if (!tag.isEmpty()) {
                 tags.add(tag);
             }
@@ -197,7 +197,7 @@ record StoredHead(
     }
 
     private boolean isNamedBy(StoredHead other) {
-        String validator = other.etag.isEmpty() ? other.field("last-modified") : other.etag;
+        String validator = other.etag.isEmpty() ? other.header("last-modified") : other.etag;
         return Conditions.isSame(validator, other.times.lastModified(), validators());
     }
 
@@ -218,7 +218,7 @@ record StoredHead(
                 kept.add(line);
             }
         }
-        if (field("date").isEmpty()) {
+        if (header("date").isEmpty()) {
             kept.add(new Line("Date", HttpDate.format(nowSeconds))); // RFC 9110 §6.6.1
         }
         if (status != 204) {

@@ -4,9 +4,9 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook.CachePeer;
 import io.weir.policy.api.PeerBook.PeerAnswer;
 import io.weir.policy.api.StoredBody;
-import io.weir.policy.cache.CacheStores.Peering;
-import io.weir.policy.cache.GrowingBody.Filling;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.CacheStores.CachePeers;
+import io.weir.policy.cache.GrowingBody.BodyAccumulator;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives a response from a peer's cache and feeds a pending fetch, like {@link Fetch}. Confined to one loop. */
 final class Transfer implements PeerAnswer {
-    private static final Duration ALIVE_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Limit on consecutive probes that get no connection: about eight seconds. */
     private static final int MAX_UNKNOWN = 5;
@@ -28,8 +28,8 @@ final class Transfer implements PeerAnswer {
     private final Flight flight;
     private final @Nullable Stored stale;
     private final boolean copy;
-    private final Told told;
-    private final Filling filling;
+    private final TransferListener told;
+    private final BodyAccumulator filling;
     private final FilterContext exchange;
     private final CachePeer peer;
     private long askedNanos;
@@ -43,7 +43,7 @@ final class Transfer implements PeerAnswer {
     private boolean over;
 
     /** Receives the outcome, once. */
-    interface Told {
+    interface TransferListener {
         /** The peer reports that a fetch is in progress. */
         void waiting();
 
@@ -75,7 +75,7 @@ final class Transfer implements PeerAnswer {
             Flight flight,
             @Nullable Stored stale,
             boolean copy,
-            Told told) {
+            TransferListener told) {
         this.store = store;
         this.exchange = exchange;
         this.peer = peer;
@@ -85,25 +85,25 @@ final class Transfer implements PeerAnswer {
         this.stale = stale != null && stale.body().retain() ? stale : null;
         this.copy = copy;
         this.told = told;
-        this.filling = new Filling(store);
+        this.filling = new BodyAccumulator(store);
     }
 
     /** Sends the request. */
     void begin(byte[] question) {
         askedNanos = System.nanoTime();
-        exchange.background().askPeer(peer, question, Peering.PATIENCE, this);
+        exchange.background().askPeer(peer, question, CachePeers.SILENCE_TIMEOUT, this);
     }
 
     @Override
     public void onSign() {
-        flight.told();
+        flight.onPeerProgress();
         told.waiting();
     }
 
     @Override
     public void onHead(ParsedResponse parsed) {
         StoredHead arrived = StoredHead.of(parsed, System.currentTimeMillis() / 1000);
-        String[] words = arrived.field("weir-peer").split(" ", 2);
+        String[] words = arrived.header("weir-peer").split(" ", 2);
         word = words[0];
         if (word.isEmpty()) {
             over = true;
@@ -121,13 +121,14 @@ final class Transfer implements PeerAnswer {
         purged = store.lastPurge();
         Set<String> outlived = Set.of((words.length < 2 ? "" : words[1]).split("\\."));
         Stored known = parsed.status() == 304 ? stale : null;
-        Place place = known == null ? new Place(asked.authority(), asked.target(), plain.tags()) : known.place();
-        boolean good = !flight.isOutdated() && !store.lacks(place, outlived);
+        PurgeTarget place =
+                known == null ? new PurgeTarget(asked.authority(), asked.target(), plain.tags()) : known.place();
+        boolean good = !flight.isOutdated() && !store.hasUnseenPurge(place, outlived);
         if (good && parsed.status() == 304) {
             renew(plain);
         } else if (good && parsed.status() != 304 && filling.begin(length(plain))) {
             head = plain;
-            store.differs(asked, plain.vary(), flight, selecting);
+            store.recordVary(asked, plain.vary(), flight, selecting);
             Stored begun = entry(plain, length(plain), StoredBody.NONE);
             flight.open(ArrivingResponse.of(store, asked, selecting, begun, filling.growing()));
             told.coming(word);
@@ -138,7 +139,7 @@ final class Transfer implements PeerAnswer {
     }
 
     private static long length(StoredHead arrived) {
-        String text = arrived.field("content-length");
+        String text = arrived.header("content-length");
         return text.isEmpty() ? 0 : Long.parseLong(text);
     }
 
@@ -150,9 +151,9 @@ final class Transfer implements PeerAnswer {
             return;
         }
         Stored renewed = entry(
-                known.head().merged(confirmation), known.body().length(), known.body(), confirmation.field("age"));
+                known.head().merged(confirmation), known.body().length(), known.body(), confirmation.header("age"));
         put(renewed);
-        store.land(flight);
+        store.complete(flight);
         told.renewed();
     }
 
@@ -165,21 +166,21 @@ final class Transfer implements PeerAnswer {
     }
 
     private Stored entry(StoredHead of, long length, StoredBody body) {
-        return entry(of, length, body, of.field("age"));
+        return entry(of, length, body, of.header("age"));
     }
 
     /** RFC 9111 §4.2.3 also applies between peers. */
     private Stored entry(StoredHead of, long length, StoredBody body, String ageField) {
         long age = Freshness.initialAge(
                 Freshness.ageValue(ageField), of.times().date(), of.nowSeconds() - arrivedAfter, of.nowSeconds());
-        Place place = new Place(asked.authority(), asked.target(), of.tags());
+        PurgeTarget place = new PurgeTarget(asked.authority(), asked.target(), of.tags());
         return new Stored(asked.route(), place, of.kept(length), body, store.lifetime(of), age, arrivedNanos, purged);
     }
 
     @Override
     public void onData(byte[] data) {
         if (!over && head != null) {
-            flight.told();
+            flight.onPeerProgress();
             unknown = 0;
             filling.add(data);
         }
@@ -190,18 +191,18 @@ final class Transfer implements PeerAnswer {
     public boolean onSilence() {
         if (!over && !doubted) {
             doubted = true;
-            exchange.background().askPeer(peer, PeerWords.alive(peer), ALIVE_PATIENCE, new Alive());
+            exchange.background().askPeer(peer, PeerWords.alive(peer), PROBE_TIMEOUT, new LivenessProbe());
         }
         return !over;
     }
 
     /** Probes whether the peer is still alive. */
-    private final class Alive implements PeerAnswer {
+    private final class LivenessProbe implements PeerAnswer {
         @Override
         public void onHead(ParsedResponse anything) {
             doubted = false;
             unknown = 0;
-            flight.told();
+            flight.onPeerProgress();
         }
 
         @Override
@@ -245,10 +246,10 @@ final class Transfer implements PeerAnswer {
     private void end() {
         store.retire(flight);
         filling.end();
-        store.land(flight);
+        store.complete(flight);
     }
 
-    private void letGo() {
+    private void release() {
         Stored known = stale;
         if (known != null) {
             known.body().release();
@@ -257,7 +258,7 @@ final class Transfer implements PeerAnswer {
 
     @Override
     public void onEnd() {
-        letGo();
+        release();
         if (over) {
             return;
         }
@@ -276,7 +277,7 @@ final class Transfer implements PeerAnswer {
 
     @Override
     public void onFailure() {
-        letGo();
+        release();
         if (head != null) {
             cut();
         } else if (!over) {

@@ -69,7 +69,7 @@ final class DiskTierTest {
                 policy,
                 policy.disk().orElseThrow(),
                 folder,
-                new DiskTier.Trust(current, alone),
+                new DiskTier.PurgeSyncState(current, alone),
                 stored -> purges.hits(stored, stored.checked()));
         disk.start(CompletableFuture.completedFuture(null));
         return disk;
@@ -109,10 +109,10 @@ final class DiskTierTest {
     }
 
     private DiskTier again(DiskTier disk) {
-        disk.settle();
+        disk.flush();
         end(disk);
         DiskTier next = open(root, new PurgeLog());
-        next.settle();
+        next.flush();
         return next;
     }
 
@@ -159,7 +159,7 @@ final class DiskTierTest {
         Purge purge = new Purge(kind, value);
         purges.add("", purge);
         disk.purge(purge);
-        disk.settle();
+        disk.flush();
         assertNull(load(disk, key(1)), reason + ", at once");
         Stored later = MemoryTierTest.answer(2, body(2, 100), purges.last(), "red");
         Entry entry = memory.put(key(2), later);
@@ -181,12 +181,12 @@ final class DiskTierTest {
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100, "red");
         put(memory, disk, 2, 100, "blue");
-        disk.settle();
+        disk.flush();
         end(disk);
         PurgeLog purges = new PurgeLog();
         purges.add("", new Purge(Purge.Kind.TAG, "red"));
         DiskTier next = open(root, purges);
-        next.settle();
+        next.flush();
 
         assertNull(load(next, key(1)));
         assertNotNull(load(next, key(2)));
@@ -205,7 +205,7 @@ final class DiskTierTest {
         MemoryTier memory = new MemoryTier(1 << 20, new Figures());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100);
-        disk.settle();
+        disk.flush();
         end(disk);
         DiskLog log = DiskLog.open(root, SIZE);
         DiskContent content =
@@ -226,14 +226,14 @@ final class DiskTierTest {
         MemoryTier memory = new MemoryTier(1 << 20, new Figures());
         DiskTier disk = open(root, new PurgeLog(), () -> true, () -> aloneBefore);
         put(memory, disk, 1, 100);
-        disk.settle();
+        disk.flush();
         end(disk);
         DiskTier next = open(root, new PurgeLog(), () -> true, () -> aloneNow);
-        next.settle();
+        next.flush();
         assertEquals(believed, next.mayHave(key(1)), reason);
         assertEquals(believed, load(next, key(1)) != null, reason);
         put(memory, next, 2, 100);
-        next.settle();
+        next.flush();
         assertTrue(next.mayHave(key(2)), "what is stored now is kept in any case");
         end(next);
     }
@@ -244,7 +244,7 @@ final class DiskTierTest {
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100, "red");
         put(memory, disk, 2, 100, "blue");
-        disk.settle();
+        disk.flush();
         end(disk);
         PurgeLog purges = new PurgeLog();
         AtomicBoolean current = new AtomicBoolean();
@@ -255,7 +255,7 @@ final class DiskTierTest {
         assertFalse(next.mayHave(key(2)));
         assertNull(load(next, key(2)));
         current.set(true);
-        next.settle();
+        next.flush();
         assertNull(load(next, key(1)), "purged while it was away");
         assertTrue(load(next, key(2)) instanceof Stored);
         end(next);
@@ -272,14 +272,14 @@ final class DiskTierTest {
         DiskTier disk = open(folder, new PurgeLog());
         put(memory, disk, 1, 100, "red");
         put(memory, disk, 2, 100, "blue");
-        disk.settle();
+        disk.flush();
         end(disk);
         CacheStores second = new CacheStores(root);
         second.purge("one", new Purge(Purge.Kind.TAG, "red"));
         second.of(policy(SIZE));
         second.close();
         DiskTier third = open(folder, new PurgeLog());
-        third.settle();
+        third.flush();
         assertNull(load(third, key(1)), "purged in the life before");
         assertTrue(load(third, key(2)) instanceof Stored);
         end(third);
@@ -292,18 +292,18 @@ final class DiskTierTest {
         CacheStore other = stores.of(policy(SIZE * 2));
         assertNotSame(live, other);
         assertSame(live, stores.of(policy(SIZE)), "what is live is found again");
-        assertSame(live, stores.named(live.policy().name(), live.print()));
-        assertTrue(live.figures().disk().on());
-        assertFalse(other.figures().disk().on(), "it is not live");
+        assertSame(live, stores.named(live.policy().name(), live.fingerprint()));
+        assertTrue(live.stats().disk().on());
+        assertFalse(other.stats().disk().on(), "it is not live");
         stores.live(List.of(policy(SIZE)));
-        assertTrue(live.figures().disk().on());
+        assertTrue(live.stats().disk().on());
 
         CacheStore next = stores.of(policy(SIZE * 2));
         stores.live(List.of(policy(SIZE * 2)));
         assertSame(next, stores.of(policy(SIZE * 2)));
         Await.until(
-                () -> "" + next.figures(),
-                () -> next.figures().disk().on() && !live.figures().disk().on());
+                () -> "" + next.stats(),
+                () -> next.stats().disk().on() && !live.stats().disk().on());
         stores.close();
     }
 
@@ -312,7 +312,7 @@ final class DiskTierTest {
         MemoryTier memory = new MemoryTier(1 << 20, new Figures());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100);
-        disk.settle();
+        disk.flush();
         end(disk);
         DiskLog log = DiskLog.open(root, SIZE);
         Alive other = DiskTier.alive(root, policy(SIZE * 2));
@@ -326,11 +326,11 @@ final class DiskTierTest {
         DiskTier disk = open(root, new PurgeLog());
         for (int i = 0; i < 300; i++) {
             put(memory, disk, i, 10_000);
-            disk.settle();
+            disk.flush();
         }
-        assertTrue(disk.figures().bytes() <= SIZE);
-        assertTrue(disk.figures().bytes() > SIZE / 2);
-        assertTrue(disk.figures().entries() < 110, "the index has only what is there: " + disk.figures());
+        assertTrue(disk.stats().bytes() <= SIZE);
+        assertTrue(disk.stats().bytes() > SIZE / 2);
+        assertTrue(disk.stats().entries() < 110, "the index has only what is there: " + disk.stats());
         assertNull(load(disk, key(0)));
         assertTrue(load(disk, key(299)) instanceof Stored last && Arrays.equals(body(299, 10_000), bytes(last)));
         end(disk);
@@ -339,9 +339,9 @@ final class DiskTierTest {
     @Test
     void oneFolderIsForOneNode() {
         DiskTier first = open(root, new PurgeLog());
-        first.settle();
+        first.flush();
         DiskTier second = open(root, new PurgeLog());
-        second.settle();
+        second.flush();
 
         assertTrue(second.isOff());
         assertFalse(first.isOff());
@@ -353,14 +353,14 @@ final class DiskTierTest {
         MemoryTier memory = new MemoryTier(1 << 20, new Figures());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100);
-        disk.settle();
+        disk.flush();
         Path hidden = root.resolveSibling(root.getFileName() + "-hidden");
         Files.move(root, hidden);
         for (int i = 2; i < 20; i++) {
             put(memory, disk, i, 50_000);
         }
         Await.until(() -> "it is off", disk::isOff);
-        assertFalse(disk.figures().on());
+        assertFalse(disk.stats().on());
         assertNull(load(disk, key(1)));
         disk.purge(new Purge(Purge.Kind.ALL, ""));
         memory.clear();
@@ -374,7 +374,7 @@ final class DiskTierTest {
         Path folder = root.resolve("a/b");
         DiskTier disk = open(folder, new PurgeLog());
         put(memory, disk, 1, 100);
-        disk.settle();
+        disk.flush();
         end(disk);
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.toList()) {
@@ -398,7 +398,7 @@ final class DiskTierTest {
         put(memory, disk, 3, 60);
         disk.drop(key(3));
         put(memory, disk, 4, 60);
-        disk.settle();
+        disk.flush();
         end(disk);
         Path log;
         try (Stream<Path> files = Files.list(root)) {
@@ -455,7 +455,7 @@ final class DiskTierTest {
     @Test
     void aByteOfTheNoteThatIsChangedMakesItWorthless() throws IOException {
         DiskTier disk = open(root, new PurgeLog());
-        disk.settle();
+        disk.flush();
         end(disk);
         Alive alive = DiskTier.alive(root, policy(SIZE));
         long now = System.currentTimeMillis();
@@ -491,7 +491,7 @@ final class DiskTierTest {
             child.destroyForcibly().waitFor();
             PurgeLog purges = new PurgeLog();
             DiskTier disk = open(root, purges);
-            disk.settle();
+            disk.flush();
             for (int number = 0; number < KilledWriter.KEYS; number++) {
                 if (load(disk, key(number)) instanceof Stored stored) {
                     found++;

@@ -3,8 +3,8 @@ package io.weir.policy.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.cache.CacheStores.Authorities;
-import io.weir.policy.cache.CacheStores.Peering;
-import io.weir.policy.cache.GrowingBody.Filling;
+import io.weir.policy.cache.CacheStores.CachePeers;
+import io.weir.policy.cache.GrowingBody.BodyAccumulator;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,13 +13,15 @@ class FillingTest {
     /** Of {@link DiskTierTest#policy}, whose memory has room for 16 of them. */
     private static final int LARGE = 64 << 10;
 
-    private final CacheStore store =
-            new CacheStore(DiskTierTest.policy(1 << 20), () -> true, new Peering(System::nanoTime), new Authorities());
+    private final CacheStore store = new CacheStore(
+            DiskTierTest.policy(1 << 20), () -> true, new CachePeers(System::nanoTime), new Authorities());
 
     @Test
     void whatSlowClientsStillReadTakesRoomUntilTheyHaveLeft() {
         List<GrowingBody> read = new ArrayList<>();
-        for (Filling filling = new Filling(store); filling.begin(LARGE); filling = new Filling(store)) {
+        for (BodyAccumulator filling = new BodyAccumulator(store);
+                filling.begin(LARGE);
+                filling = new BodyAccumulator(store)) {
             GrowingBody body = filling.growing();
             body.enter();
             body.enter();
@@ -36,7 +38,7 @@ class FillingTest {
     }
 
     private boolean begins() {
-        Filling filling = new Filling(store);
+        BodyAccumulator filling = new BodyAccumulator(store);
         boolean begun = filling.begin(LARGE);
         filling.end();
         return begun;

@@ -28,7 +28,7 @@ final class KilledWriter {
                 entry.release();
             }
             if (step % 10 == 0) {
-                disk.settle();
+                disk.flush();
             }
             if (step == MARK_AFTER) {
                 Files.createFile(root.resolve("said-" + args[1]));

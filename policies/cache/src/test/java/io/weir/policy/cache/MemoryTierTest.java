@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.policy.api.StoredBody;
-import io.weir.policy.cache.PurgeLog.Place;
+import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ final class MemoryTierTest {
         ParsedResponse parsed = new ParsedResponse();
         parsed.parse(lines, lines.length);
         StoredHead head = StoredHead.of(parsed, 1_700_000_000).kept(length);
-        Place place = Place.of(key(number), List.of(tags));
+        PurgeTarget place = PurgeTarget.of(key(number), List.of(tags));
         StoredBody body = StoredBody.of(ByteBuffer.wrap(body(number, version, length)));
         return new Stored("route", place, head, body, 60, 1, System.nanoTime(), 5);
     }
@@ -99,7 +99,7 @@ final class MemoryTierTest {
             return true;
         }
         try {
-            int version = Integer.parseInt(stored.head().field("x-version"));
+            int version = Integer.parseInt(stored.head().header("x-version"));
             byte[] bytes = read(stored);
             return Arrays.equals(body(number, version, bytes.length), bytes);
         } finally {
@@ -118,7 +118,7 @@ final class MemoryTierTest {
 
         assertNotNull(found);
         assertEquals("route", found.route());
-        assertEquals(new Place("host", "/path/1", List.of("red", "blue")), found.place());
+        assertEquals(new PurgeTarget("host", "/path/1", List.of("red", "blue")), found.place());
         assertEquals("\"1\"", found.head().etag());
         assertEquals(60, found.lifetime());
         assertEquals(60, found.control().maxAge());
@@ -193,7 +193,7 @@ final class MemoryTierTest {
             } else if (what < 97) {
                 Stored found = find(tier, number);
                 if (found != null) {
-                    assertEquals(model.get(number), Integer.valueOf(found.head().field("x-version")), "seed " + seed);
+                    assertEquals(model.get(number), Integer.valueOf(found.head().header("x-version")), "seed " + seed);
                     assertTrue(isWhole(found, number), "seed " + seed);
                 }
             } else if (what < 99) {

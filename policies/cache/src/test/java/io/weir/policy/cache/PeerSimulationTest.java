@@ -15,7 +15,7 @@ import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.PeerAnswer;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.testkit.StubContext;
-import io.weir.policy.cache.CacheStores.Peering;
+import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
@@ -451,7 +451,7 @@ final class PeerSimulationTest {
     /** Who says nothing for too long is given up; within a body only if it would not answer another question either. */
     private void watch(Call call) {
         long heard = call.heard;
-        schedule.after(Peering.PATIENCE.minusNanos(schedule.now - heard), () -> {
+        schedule.after(CachePeers.SILENCE_TIMEOUT.minusNanos(schedule.now - heard), () -> {
             boolean silent = call.heard == heard;
             boolean gone = !answering.contains(call.answer) || call.to != null && call.to.loop.frozen;
             if (over.contains(call.answer) || call.from.dead) {
