@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, String variant, ResumableBody lasting) {
     /** @param head the originating request */
-    static ArrivingResponse of(CacheStore store, Asked asked, RequestHead head, Stored entry, GrowingBody body) {
+    static ArrivingResponse of(CacheStore store, CacheRequest asked, RequestHead head, Stored entry, GrowingBody body) {
         List<FieldName> vary = entry.head().vary().stream().map(FieldName::of).toList();
         ResumeFetch.ResumeTarget wanted =
                 new ResumeFetch.ResumeTarget(store, asked.unconditional(), entry, body.length());
@@ -31,7 +31,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
     }
 
     /** Whether it also satisfies this request. */
-    boolean fits(Asked asked, RequestHead head) {
+    boolean fits(CacheRequest asked, RequestHead head) {
         return !body.isCut() && Reuse.of(asked.control(), entry.at(System.nanoTime())) == Reuse.FRESH && isFor(head);
     }
 
@@ -167,7 +167,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
          * @param entry has the head that clients received
          * @param length the full body length
          */
-        record ResumeTarget(CacheStore store, Asked asked, Stored entry, long length) {
+        record ResumeTarget(CacheStore store, CacheRequest asked, Stored entry, long length) {
             /** Only a strong validator proves that the new body is the same. */
             boolean isProvable() {
                 return is(entry.head(), length);
@@ -195,7 +195,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
 
         private Outcome look(int looks) {
             CacheStore store = wanted.store;
-            Asked asked = wanted.asked;
+            CacheRequest asked = wanted.asked;
             Stored stored = store.find(asked, exchange.head());
             if (stored != null && wanted.is(stored.head(), stored.body().length())) {
                 return end(GrowingBody.copy(stored.body()));

@@ -12,20 +12,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class Beside implements PeerFetch.PeerFetchCallback {
     /** The client's conditional and range headers. */
-    private static final List<FieldName> CLIENT_HEADERS =
-            List.of(Asked.RANGE, Asked.IF_RANGE, Asked.IF_NONE_MATCH, Asked.IF_MODIFIED_SINCE);
+    private static final List<FieldName> CLIENT_HEADERS = List.of(
+            CacheRequest.RANGE, CacheRequest.IF_RANGE, CacheRequest.IF_NONE_MATCH, CacheRequest.IF_MODIFIED_SINCE);
 
     private static final byte[] NOTHING = {};
 
     private final FilterContext exchange;
     private final CacheStore store;
-    private final Asked asked;
+    private final CacheRequest asked;
     private final Flight flight;
     private final @Nullable Stored stale;
     private final String why;
 
     private Beside(
-            FilterContext exchange, CacheStore store, Asked asked, Flight flight, @Nullable Stored stale, String why) {
+            FilterContext exchange,
+            CacheStore store,
+            CacheRequest asked,
+            Flight flight,
+            @Nullable Stored stale,
+            String why) {
         this.exchange = exchange;
         this.store = store;
         this.asked = asked;
@@ -40,8 +45,9 @@ final class Beside implements PeerFetch.PeerFetchCallback {
      * @param stale the entry to revalidate, or null
      * @param why the {@code Cache-Status} forward reason
      */
-    static void begin(CacheStore store, FilterContext exchange, Asked asked, @Nullable Stored stale, String why) {
-        Asked whole = asked.unconditional();
+    static void begin(
+            CacheStore store, FilterContext exchange, CacheRequest asked, @Nullable Stored stale, String why) {
+        CacheRequest whole = asked.unconditional();
         Flight flight = store.flight(whole, exchange.head());
         if (store.flight(flight.key()) == null) {
             exchange.background()

@@ -56,7 +56,7 @@ public final class CacheFilter implements Filter {
             return Outcome.CONTINUE;
         }
         rule.unkeyedParameters(exchange, route).forEach(exchange.request()::removeQueryParameter);
-        Asked asked = Asked.of(exchange, rule, route);
+        CacheRequest asked = CacheRequest.of(exchange, rule, route);
         if (asked.preconditions() || !store.isCurrent()) {
             return asked.control().onlyIfCached() ? nothing(exchange) : pass(exchange, "bypass", "");
         }
@@ -64,7 +64,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** Loads the Vary index and then the response from disk, if they may be there. */
-    private Outcome lookup(FilterContext exchange, Asked asked, int loads) {
+    private Outcome lookup(FilterContext exchange, CacheRequest asked, int loads) {
         String key = loads == MAX_LOADS ? null : store.onDisk(asked, exchange.head());
         if (key == null) {
             return decide(exchange, asked, 0, "");
@@ -74,7 +74,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** Serves the response even if it does not fit in memory. */
-    private Outcome loaded(FilterContext exchange, Asked asked, String key, int loads, Optional<Held> found) {
+    private Outcome loaded(FilterContext exchange, CacheRequest asked, String key, int loads, Optional<Held> found) {
         boolean told = !asked.isDiscriminated() || !key.equals(asked.primary());
         return found.isPresent()
                         && found.get() instanceof Stored stored
@@ -86,12 +86,12 @@ public final class CacheFilter implements Filter {
     }
 
     /** @param why the {@code Cache-Status} reason it waited for; empty if it has not waited */
-    private Outcome decide(FilterContext exchange, Asked asked, int waits, String why) {
+    private Outcome decide(FilterContext exchange, CacheRequest asked, int waits, String why) {
         Stored stored = store.find(asked, exchange.head());
         return stored == null ? missing(exchange, asked, waits) : decide(exchange, asked, stored, waits, why);
     }
 
-    private Outcome decide(FilterContext exchange, Asked asked, Stored stored, int waits, String why) {
+    private Outcome decide(FilterContext exchange, CacheRequest asked, Stored stored, int waits, String why) {
         Reuse.Stored known = stored.at(System.nanoTime());
         return switch (Reuse.of(asked.control(), known)) {
             case FRESH -> serve(exchange, asked, stored, true, waits, why);
@@ -107,13 +107,14 @@ public final class CacheFilter implements Filter {
         };
     }
 
-    private Outcome missing(FilterContext exchange, Asked asked, int waits) {
+    private Outcome missing(FilterContext exchange, CacheRequest asked, int waits) {
         return asked.control().onlyIfCached()
                 ? nothing(exchange)
                 : fetch(exchange, asked, null, waits, store.isVaried(asked) ? "vary-miss" : "uri-miss");
     }
 
-    private Outcome serve(FilterContext exchange, Asked asked, Stored stored, boolean fresh, int waits, String why) {
+    private Outcome serve(
+            FilterContext exchange, CacheRequest asked, Stored stored, boolean fresh, int waits, String why) {
         if (!StoredAnswers.serve(exchange, asked, stored, fresh, why)) {
             return missing(exchange, asked, waits);
         }
@@ -129,7 +130,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** Starts a fetch or joins a pending one. */
-    private Outcome fetch(FilterContext exchange, Asked asked, @Nullable Stored stored, int waits, String why) {
+    private Outcome fetch(FilterContext exchange, CacheRequest asked, @Nullable Stored stored, int waits, String why) {
         if (rule.isOverridden(exchange.head())) {
             return pass(exchange, "bypass", "override");
         }
@@ -173,7 +174,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** A usable entry that another loop stored between this lookup and the start of the fetch, or null. */
-    private @Nullable Stored storedMeanwhile(FilterContext exchange, Asked asked) {
+    private @Nullable Stored storedMeanwhile(FilterContext exchange, CacheRequest asked) {
         Stored stored = store.find(asked, exchange.head());
         boolean fresh = stored != null && Reuse.of(asked.control(), stored.at(System.nanoTime())) == Reuse.FRESH;
         return fresh ? stored : null;
@@ -181,7 +182,7 @@ public final class CacheFilter implements Filter {
 
     /** Forwards to the backend. */
     private Outcome forward(
-            FilterContext exchange, Asked asked, @Nullable Flight flight, @Nullable Stored stored, String why) {
+            FilterContext exchange, CacheRequest asked, @Nullable Flight flight, @Nullable Stored stored, String why) {
         boolean asksAbout = stored != null && stored.head().hasValidator();
         Flight own = asked.conditional() && !asksAbout ? null : flight;
         if (flight != null && own == null) {
@@ -194,7 +195,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** For a range request, fetches the whole response in the background if it is cacheable, and waits for it. */
-    private Outcome fill(FilterContext exchange, Asked asked, String why) {
+    private Outcome fill(FilterContext exchange, CacheRequest asked, String why) {
         String key = store.flightKey(asked, exchange.head());
         Flight other = store.flight(key);
         if (other != null) {
@@ -211,7 +212,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** A HEAD does not trigger a full fetch, but its response updates the stored entry. */
-    private Outcome head(FilterContext exchange, Asked asked, @Nullable Stored stored, String why) {
+    private Outcome head(FilterContext exchange, CacheRequest asked, @Nullable Stored stored, String why) {
         if (stored == null) {
             return pass(exchange, why, "");
         }
@@ -228,12 +229,12 @@ public final class CacheFilter implements Filter {
     /** Continues an exchange after the peer lookup. */
     private final class Peers implements PeerFetch.PeerFetchCallback {
         private final FilterContext exchange;
-        private final Asked asked;
+        private final CacheRequest asked;
         private final Flight flight;
         private final @Nullable Stored stored;
         private final String why;
 
-        Peers(FilterContext exchange, Asked asked, Flight flight, @Nullable Stored stored, String why) {
+        Peers(FilterContext exchange, CacheRequest asked, Flight flight, @Nullable Stored stored, String why) {
             this.exchange = exchange;
             this.asked = asked;
             this.flight = flight;
@@ -264,12 +265,12 @@ public final class CacheFilter implements Filter {
         }
     }
 
-    private void await(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
+    private void await(FilterContext exchange, CacheRequest asked, Flight flight, int waits, String why) {
         flight.await(exchange, asked.needsCompleteBody(), () -> resume(exchange, asked, flight, waits, why));
     }
 
     /** Called when the fetch starts streaming, completes or fails, or after a short timeout. */
-    private void resume(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
+    private void resume(FilterContext exchange, CacheRequest asked, Flight flight, int waits, String why) {
         if (store.isPending(flight, asked.needsCompleteBody())) {
             waitOn(exchange, asked, flight, waits, why);
             return;
@@ -287,7 +288,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** A range request waits only briefly, since the backend can serve the range directly. */
-    private void waitOn(FilterContext exchange, Asked asked, Flight flight, int waits, String why) {
+    private void waitOn(FilterContext exchange, CacheRequest asked, Flight flight, int waits, String why) {
         if (asked.ranged() && waited(exchange) < MAX_RANGE_WAIT_NANOS) {
             exchange.resume(Outcome.WAIT);
             await(exchange, asked, flight, waits, why);

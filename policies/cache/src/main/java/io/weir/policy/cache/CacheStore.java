@@ -111,7 +111,7 @@ final class CacheStore {
 
     /** The key of a disk entry that may serve the request and is not in memory, or null. */
     @Nullable
-    String onDisk(Asked asked, RequestHead head) {
+    String onDisk(CacheRequest asked, RequestHead head) {
         DiskTier known = disk;
         if (known == null) {
             return null;
@@ -170,7 +170,7 @@ final class CacheStore {
 
     /** The stored response for the request, fresh or not. */
     @Nullable
-    Stored find(Asked asked, RequestHead head) {
+    Stored find(CacheRequest asked, RequestHead head) {
         String key = asked.primary();
         Held held = entries.find(key);
         if (held instanceof Variants variants) {
@@ -227,7 +227,7 @@ final class CacheStore {
     }
 
     /** Builds the peer request for a cache request. */
-    PeerCacheRequest peerRequest(PeerCacheRequest.Kind kind, String from, long flight, Asked asked) {
+    PeerCacheRequest peerRequest(PeerCacheRequest.Kind kind, String from, long flight, CacheRequest asked) {
         String known = !asked.peerDiscriminator().isEmpty() ? fingerprint + CacheStores.BY_DISCRIMINATOR : fingerprint;
         return new PeerCacheRequest(
                 kind, from, flight, asked.isSecure(), policy.name(), known, asked.route(), asked.peerDiscriminator());
@@ -249,16 +249,16 @@ final class CacheStore {
     }
 
     /** Returns false if the response was purged or invalidated during the fetch. */
-    boolean put(Asked asked, RequestHead head, Stored entry) {
+    boolean put(CacheRequest asked, RequestHead head, Stored entry) {
         return put(asked, head, entry, false);
     }
 
     /** Stores a memory-only copy of an entry that another node owns. */
-    boolean putCopy(Asked asked, RequestHead head, Stored entry) {
+    boolean putCopy(CacheRequest asked, RequestHead head, Stored entry) {
         return put(asked, head, entry, true);
     }
 
-    private boolean put(Asked asked, RequestHead head, Stored entry, boolean copy) {
+    private boolean put(CacheRequest asked, RequestHead head, Stored entry, boolean copy) {
         if (isPurged(entry)) {
             return false;
         }
@@ -295,7 +295,7 @@ final class CacheStore {
      * RFC 9111 §4.1: the response to a request without the varying headers often lacks {@code Vary}. It must not
      * replace the other variants.
      */
-    private boolean isWithoutPreference(Asked asked, RequestHead head) {
+    private boolean isWithoutPreference(CacheRequest asked, RequestHead head) {
         return entries.find(asked.primary()) instanceof Variants variants
                 && variants.names().stream().allMatch(name -> head.indexOf(name, 0) < 0);
     }
@@ -370,7 +370,7 @@ final class CacheStore {
     }
 
     /** Creates a pending fetch, which starts with {@link #join}. */
-    Flight flight(Asked asked, RequestHead head) {
+    Flight flight(CacheRequest asked, RequestHead head) {
         return new Flight(flightKey(asked, head), asked.place(), peering.clock());
     }
 
@@ -387,7 +387,7 @@ final class CacheStore {
     }
 
     /** Whether this URL has or had responses that vary on request headers. */
-    boolean isVaried(Asked asked) {
+    boolean isVaried(CacheRequest asked) {
         return entries.find(asked.primary()) instanceof Variants variants
                 && !variants.names().isEmpty();
     }
@@ -421,7 +421,7 @@ final class CacheStore {
     }
 
     /** The coalescing key, which includes the values of known Vary headers. */
-    String flightKey(Asked asked, RequestHead head) {
+    String flightKey(CacheRequest asked, RequestHead head) {
         return entries.find(asked.primary()) instanceof Variants variants
                 ? variants.key(asked.primary(), asked.peerDiscriminator(), head) + '\n' + asked.route()
                 : asked.coalescingKey();
@@ -432,7 +432,7 @@ final class CacheStore {
      *
      * @param flight the fetch for {@code head}, which stays joinable under its variant's key
      */
-    void recordVary(Asked asked, List<String> vary, Flight flight, RequestHead head) {
+    void recordVary(CacheRequest asked, List<String> vary, Flight flight, RequestHead head) {
         if (vary.isEmpty()) {
             return;
         }

@@ -159,8 +159,8 @@ public final class CacheStores implements Caches {
         for (String authority : authorities.of(path < 0 ? url : url.substring(0, path))) {
             forEach(store -> {
                 String counted = store.rule().url(target);
-                store.invalidate(Asked.primary(false, authority, counted));
-                store.invalidate(Asked.primary(true, authority, counted));
+                store.invalidate(CacheRequest.primary(false, authority, counted));
+                store.invalidate(CacheRequest.primary(true, authority, counted));
             });
         }
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** An upstream fetch. Stores the response as it streams, or revalidates an entry (RFC 9111 §3, §4.3). */
 final class Fetch implements AnswerWatch {
     private final CacheStore store;
-    private final Asked asked;
+    private final CacheRequest asked;
     private final @Nullable Flight flight;
     private final @Nullable Stored stale;
     private final String forwarded;
@@ -38,7 +38,7 @@ final class Fetch implements AnswerWatch {
      * @param stale the entry to revalidate, or null; retained until the fetch ends
      * @param forwarded the {@code Cache-Status} forward reason (RFC 9211 §2.2)
      */
-    Fetch(CacheStore store, Asked asked, @Nullable Flight flight, @Nullable Stored stale, String forwarded) {
+    Fetch(CacheStore store, CacheRequest asked, @Nullable Flight flight, @Nullable Stored stale, String forwarded) {
         this.store = store;
         this.asked = asked;
         this.flight = flight;
@@ -70,20 +70,20 @@ final class Fetch implements AnswerWatch {
     void prepare(FilterContext request) {
         Stored known = stale;
         if (hasRange(request.head())) { // only whole responses are stored or revalidated
-            request.request().removeClientHeader(Asked.RANGE);
-            request.request().removeClientHeader(Asked.IF_RANGE);
+            request.request().removeClientHeader(CacheRequest.RANGE);
+            request.request().removeClientHeader(CacheRequest.IF_RANGE);
         }
         if (known == null || !known.head().hasValidator()) {
             return;
         }
-        request.request().removeClientHeader(Asked.IF_NONE_MATCH);
-        request.request().removeClientHeader(Asked.IF_MODIFIED_SINCE);
+        request.request().removeClientHeader(CacheRequest.IF_NONE_MATCH);
+        request.request().removeClientHeader(CacheRequest.IF_MODIFIED_SINCE);
         request.request().addLines(conditions(known).getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** Includes unknown range units: the backend's rejection would otherwise reach all waiters. */
     private static boolean hasRange(RequestHead head) {
-        return head.indexOf(Asked.RANGE, 0) >= 0 || head.indexOf(Asked.IF_RANGE, 0) >= 0;
+        return head.indexOf(CacheRequest.RANGE, 0) >= 0 || head.indexOf(CacheRequest.IF_RANGE, 0) >= 0;
     }
 
     /** The conditional header lines; empty if there is no validator. */
@@ -288,7 +288,7 @@ final class Fetch implements AnswerWatch {
         private final Fetch fetch;
 
         /** @param known the entry that could not satisfy the request, or null */
-        HeadFetch(CacheStore store, Asked asked, @Nullable Stored known, String forwarded) {
+        HeadFetch(CacheStore store, CacheRequest asked, @Nullable Stored known, String forwarded) {
             this.store = store;
             this.forwarded = forwarded;
             this.fetch = new Fetch(store, asked, null, known, forwarded);

@@ -41,7 +41,7 @@ public final class InvalidationFilter implements Filter {
             this.same = same;
             RequestHead head = exchange.head();
             secure = exchange.isSecure();
-            authority = Asked.authority(head, secure);
+            authority = CacheRequest.authority(head, secure);
             String query = head.hasQuery() ? exchange.request().query() : "";
             target = head.text(head.pathStart(), head.pathEnd()) + (query.isEmpty() ? "" : "?" + query);
         }
@@ -97,7 +97,8 @@ public final class InvalidationFilter implements Filter {
 
         private boolean isHere(@Nullable String host) {
             return host != null
-                    && Asked.authority(host.toLowerCase(Locale.ROOT), secure).equals(authority);
+                    && CacheRequest.authority(host.toLowerCase(Locale.ROOT), secure)
+                            .equals(authority);
         }
 
         @Override

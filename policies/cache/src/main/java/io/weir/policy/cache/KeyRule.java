@@ -175,7 +175,7 @@ final class KeyRule {
 
     /** Whether responses to anonymous requests may serve this one only if marked as shared. */
     boolean isSharedOnly(FilterContext exchange) {
-        boolean known = exchange.identity() != null || Asked.has(exchange.head(), Asked.AUTHORIZATION);
+        boolean known = exchange.identity() != null || CacheRequest.has(exchange.head(), CacheRequest.AUTHORIZATION);
         boolean ofItsOwn = consumer && exchange.consumer() != null;
         return known && authenticated && !ofItsOwn;
     }

@@ -31,7 +31,7 @@ public final class PeerDoor implements Filter {
         this.stores = stores;
     }
 
-    private record PeerLookup(CacheStore store, PeerCacheRequest ask, Asked asked) {}
+    private record PeerLookup(CacheStore store, PeerCacheRequest ask, CacheRequest asked) {}
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
@@ -49,7 +49,7 @@ public final class PeerDoor implements Filter {
         if (store == null || !store.isCurrent()) {
             return replyStatus(exchange, PeerWords.ALONE);
         }
-        return lookup(exchange, new PeerLookup(store, ask, Asked.byPeer(head, ask)), 0);
+        return lookup(exchange, new PeerLookup(store, ask, CacheRequest.byPeer(head, ask)), 0);
     }
 
     /** Loads from disk first, as for client requests. */
@@ -117,7 +117,7 @@ public final class PeerDoor implements Filter {
     private static void pull(
             FilterContext exchange, PeerLookup question, Flight own, @Nullable Stored stale, CachePeer peer) {
         CacheStore store = question.store;
-        Asked asked = question.asked;
+        CacheRequest asked = question.asked;
         RequestHead selecting = PeerWords.copy(exchange.head(), asked);
         PeerCacheRequest ask = store.peerRequest(
                 PeerCacheRequest.Kind.PULL, store.peering().circle().self(), question.ask.flight(), asked);
@@ -127,7 +127,7 @@ public final class PeerDoor implements Filter {
     }
 
     /** Releases local waiters if the pull fails. */
-    private record Pulled(CacheStore store, Asked asked, Flight flight) implements Transfer.TransferListener {
+    private record Pulled(CacheStore store, CacheRequest asked, Flight flight) implements Transfer.TransferListener {
         @Override
         public void waiting() {}
 

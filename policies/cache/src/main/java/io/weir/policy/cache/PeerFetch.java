@@ -19,7 +19,7 @@ final class PeerFetch implements Transfer.TransferListener {
 
     private final CacheStore store;
     private final FilterContext exchange;
-    private final Asked asked;
+    private final CacheRequest asked;
     private final Flight flight;
     private final @Nullable Stored stale;
     private final PeerFetchCallback then;
@@ -45,7 +45,7 @@ final class PeerFetch implements Transfer.TransferListener {
     private PeerFetch(
             CacheStore store,
             FilterContext exchange,
-            Asked asked,
+            CacheRequest asked,
             Flight flight,
             @Nullable Stored stale,
             PeerBook.Circle circle,
@@ -65,7 +65,7 @@ final class PeerFetch implements Transfer.TransferListener {
     static boolean begin(
             CacheStore store,
             FilterContext exchange,
-            Asked asked,
+            CacheRequest asked,
             Flight flight,
             @Nullable Stored stale,
             PeerFetchCallback then) {
@@ -78,7 +78,7 @@ final class PeerFetch implements Transfer.TransferListener {
     }
 
     /** Whether a peer should be queried first. */
-    static boolean shouldQueryPeer(CacheStore store, Asked asked) {
+    static boolean shouldQueryPeer(CacheStore store, CacheRequest asked) {
         PeerBook.Circle circle = store.peering().circle();
         return isShared(store, asked, circle)
                 && !Rendezvous.cacheRanking(asked.coalescingKey(), circle.members())
@@ -86,7 +86,7 @@ final class PeerFetch implements Transfer.TransferListener {
                         .equals(circle.self());
     }
 
-    private static boolean isShared(CacheStore store, Asked asked, PeerBook.Circle circle) {
+    private static boolean isShared(CacheStore store, CacheRequest asked, PeerBook.Circle circle) {
         return store.policy().cluster() && circle.members().size() > 1 && !store.wasInvalidated(asked.primary());
     }
 

@@ -70,7 +70,7 @@ final class PeerWords {
     }
 
     /** A copy of the variant-selecting parts of a request that can outlive its exchange. */
-    static RequestHead copy(RequestHead head, Asked asked) {
+    static RequestHead copy(RequestHead head, CacheRequest asked) {
         byte[] lines = bytes(lines(head, asked, null).append("\r\n"));
         ParsedRequest copy = new ParsedRequest(lines.length);
         RequestParser parser = new RequestParser(copy);
@@ -81,7 +81,8 @@ final class PeerWords {
     }
 
     /** @param conditions conditional header lines; may be empty */
-    static byte[] request(RequestHead head, Asked asked, PeerCacheRequest ask, CachePeer peer, String conditions) {
+    static byte[] request(
+            RequestHead head, CacheRequest asked, PeerCacheRequest ask, CachePeer peer, String conditions) {
         StringBuilder lines = lines(head, asked, peer.token())
                 .append("weir-peer: ")
                 .append(peer.token())
@@ -100,7 +101,8 @@ final class PeerWords {
                 .append("\r\nweir-peer-ask: " + ALIVE + "\r\n\r\n"));
     }
 
-    private static StringBuilder lines(RequestHead head, Asked asked, @org.jspecify.annotations.Nullable String salt) {
+    private static StringBuilder lines(
+            RequestHead head, CacheRequest asked, @org.jspecify.annotations.Nullable String salt) {
         StringBuilder lines = new StringBuilder(512)
                 .append("GET ")
                 .append(asked.target())

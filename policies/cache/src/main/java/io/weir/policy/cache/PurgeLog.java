@@ -96,7 +96,7 @@ final class PurgeLog {
      * @param tags from {@code Cache-Tag} and {@code Surrogate-Key}
      */
     record PurgeTarget(String authority, String target, List<String> tags) {
-        /** @param key the cache key: {@link Asked#primary}, optionally followed by a newline and variant data */
+        /** @param key the cache key: {@link CacheRequest#primary}, optionally followed by a newline and variant data */
         static PurgeTarget of(String key, List<String> tags) {
             int slash = key.indexOf('/');
             int end = key.indexOf('\n');

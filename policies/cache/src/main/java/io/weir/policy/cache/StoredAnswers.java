@@ -44,7 +44,7 @@ final class StoredAnswers {
      *
      * @param why the forward reason of a coalesced request; empty if it did not wait
      */
-    static boolean serve(FilterContext exchange, Asked asked, Stored stored, boolean fresh, String why) {
+    static boolean serve(FilterContext exchange, CacheRequest asked, Stored stored, boolean fresh, String why) {
         if (!send(exchange, asked, stored)) {
             return false;
         }
@@ -54,7 +54,7 @@ final class StoredAnswers {
     }
 
     /** Returns false if the entry was removed concurrently, which cannot happen if the caller retains it. */
-    static boolean send(FilterContext exchange, Asked asked, Stored stored) {
+    static boolean send(FilterContext exchange, CacheRequest asked, Stored stored) {
         if (!stored.body().retain()) {
             return false;
         }
@@ -90,7 +90,7 @@ final class StoredAnswers {
         exchange.response().serve(arriving.forClient());
     }
 
-    private static ServedAnswer answer(RequestHead head, Asked asked, Stored stored) {
+    private static ServedAnswer answer(RequestHead head, CacheRequest asked, Stored stored) {
         StoredHead of = stored.head();
         if (asked.conditional() && of.status() == 200 && isUnchanged(head, of)) {
             return new ServedAnswer(notModified(of));
@@ -99,7 +99,7 @@ final class StoredAnswers {
             return new ServedAnswer(stored.headBytes());
         }
         if (asked.ranged() && of.status() == 200 && isSame(head, of)) {
-            ServedAnswer parts = RangedAnswers.of(stored, Asked.text(head, Asked.RANGE));
+            ServedAnswer parts = RangedAnswers.of(stored, CacheRequest.text(head, CacheRequest.RANGE));
             if (parts != null) {
                 return parts;
             }
@@ -110,15 +110,17 @@ final class StoredAnswers {
 
     private static boolean isUnchanged(RequestHead head, StoredHead of) {
         // RFC 9110 §13.1.3: If-None-Match, even if empty, overrides the date.
-        long since = Asked.has(head, Asked.IF_NONE_MATCH)
+        long since = CacheRequest.has(head, CacheRequest.IF_NONE_MATCH)
                 ? HttpDate.NONE
-                : Asked.date(head, Asked.IF_MODIFIED_SINCE, of.nowSeconds());
-        return Conditions.isUnchanged(Asked.text(head, Asked.IF_NONE_MATCH), since, of.validators());
+                : CacheRequest.date(head, CacheRequest.IF_MODIFIED_SINCE, of.nowSeconds());
+        return Conditions.isUnchanged(CacheRequest.text(head, CacheRequest.IF_NONE_MATCH), since, of.validators());
     }
 
     private static boolean isSame(RequestHead head, StoredHead of) {
         return Conditions.isSame(
-                Asked.text(head, Asked.IF_RANGE), Asked.date(head, Asked.IF_RANGE, of.nowSeconds()), of.validators());
+                CacheRequest.text(head, CacheRequest.IF_RANGE),
+                CacheRequest.date(head, CacheRequest.IF_RANGE, of.nowSeconds()),
+                of.validators());
     }
 
     private static byte[] notModified(StoredHead of) {

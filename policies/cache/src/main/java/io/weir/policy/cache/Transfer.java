@@ -23,7 +23,7 @@ final class Transfer implements PeerAnswer {
     private static final int MAX_UNKNOWN = 5;
 
     private final CacheStore store;
-    private final Asked asked;
+    private final CacheRequest asked;
     private final RequestHead selecting;
     private final Flight flight;
     private final @Nullable Stored stale;
@@ -70,7 +70,7 @@ final class Transfer implements PeerAnswer {
             CacheStore store,
             FilterContext exchange,
             CachePeer peer,
-            Asked asked,
+            CacheRequest asked,
             RequestHead selecting,
             Flight flight,
             @Nullable Stored stale,

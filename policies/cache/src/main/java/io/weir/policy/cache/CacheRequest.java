@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorized has a credential that the response could depend on
  * @param sharedOnly accepts only responses marked as shared, because others were requested without a credential
  */
-record Asked(
+record CacheRequest(
         String primary,
         String discriminator,
         String route,
@@ -49,13 +49,13 @@ record Asked(
 
     private static final CacheControl NO_CACHE = CacheControl.parse("no-cache");
 
-    static Asked of(FilterContext exchange, KeyRule rule, RouteKey route) {
+    static CacheRequest of(FilterContext exchange, KeyRule rule, RouteKey route) {
         RequestHead head = exchange.head();
         String authority = authority(head, exchange.isSecure());
         String target = target(exchange, rule);
         boolean known = exchange.identity() != null;
         boolean ofItsOwn = rule.byConsumer() && exchange.consumer() != null;
-        return new Asked(
+        return new CacheRequest(
                 primary(exchange.isSecure(), authority, target),
                 rule.discriminator(exchange, route),
                 route.route(),
@@ -80,11 +80,11 @@ record Asked(
     }
 
     /** A client request relayed by a peer. */
-    static Asked byPeer(RequestHead head, PeerCacheRequest ask) {
+    static CacheRequest byPeer(RequestHead head, PeerCacheRequest ask) {
         String authority = authority(head, ask.secure());
         String query = head.hasQuery() ? "?" + head.text(head.queryStart(), head.queryEnd()) : "";
         String target = head.text(head.pathStart(), head.pathEnd()) + query;
-        return new Asked(
+        return new CacheRequest(
                 primary(ask.secure(), authority, target),
                 ask.discriminator().endsWith(SHARED_ONLY)
                         ? ask.discriminator().substring(0, ask.discriminator().length() - SHARED_ONLY.length())
@@ -101,8 +101,8 @@ record Asked(
     }
 
     /** A copy without the client's conditions, ranges and directives, whose response suits all clients. */
-    Asked unconditional() {
-        return new Asked(
+    CacheRequest unconditional() {
+        return new CacheRequest(
                 primary,
                 discriminator,
                 route,
