@@ -204,7 +204,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
             if (replaced || looks > MAX_LOOKS || store.isPassing(asked.coalescingKey())) {
                 return end(Optional.empty());
             }
-            Beside.begin(store, exchange, asked, null, "uri-miss");
+            BackgroundFetch.begin(store, exchange, asked, null, "uri-miss");
             Flight flight = store.flight(store.flightKey(asked, exchange.head()));
             if (flight == null) {
                 return look(looks + 1); // it has just completed
@@ -227,7 +227,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
 
         private Outcome end(Optional<GrowingBody> found) {
             then.accept(found);
-            return Beside.end(exchange);
+            return BackgroundFetch.end(exchange);
         }
     }
 }

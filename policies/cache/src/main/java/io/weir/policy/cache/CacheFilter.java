@@ -98,7 +98,7 @@ public final class CacheFilter implements Filter {
             case STALE -> serve(exchange, asked, stored, false, waits, why);
             case STALE_REFRESH -> {
                 if (!rule.isOverridden(exchange.head())) {
-                    Beside.begin(store, exchange, asked, stored, "stale");
+                    BackgroundFetch.begin(store, exchange, asked, stored, "stale");
                 }
                 yield serve(exchange, asked, stored, false, waits, why);
             }
@@ -201,7 +201,7 @@ public final class CacheFilter implements Filter {
         if (other != null) {
             store.stats.coalesced.increment();
         } else {
-            Beside.begin(store, exchange, asked, null, why);
+            BackgroundFetch.begin(store, exchange, asked, null, why);
             other = store.flight(key);
         }
         if (other == null) {

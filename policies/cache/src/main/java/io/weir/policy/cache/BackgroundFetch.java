@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A background request that fills the store and serves waiting requests. Tries peers first, like any miss. Runs as an
  * exchange without a client, confined to its loop.
  */
-final class Beside implements PeerFetch.PeerFetchCallback {
+final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
     /** The client's conditional and range headers. */
     private static final List<FieldName> CLIENT_HEADERS = List.of(
             CacheRequest.RANGE, CacheRequest.IF_RANGE, CacheRequest.IF_NONE_MATCH, CacheRequest.IF_MODIFIED_SINCE);
@@ -24,7 +24,7 @@ final class Beside implements PeerFetch.PeerFetchCallback {
     private final @Nullable Stored stale;
     private final String why;
 
-    private Beside(
+    private BackgroundFetch(
             FilterContext exchange,
             CacheStore store,
             CacheRequest asked,
@@ -52,7 +52,7 @@ final class Beside implements PeerFetch.PeerFetchCallback {
         if (store.flight(flight.key()) == null) {
             exchange.background()
                     .repeat(own -> store.join(flight) == null
-                            ? new Beside(own, store, whole, flight, stale, why).begin()
+                            ? new BackgroundFetch(own, store, whole, flight, stale, why).begin()
                             : end(own));
         }
     }
