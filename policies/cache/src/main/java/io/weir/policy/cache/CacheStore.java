@@ -269,7 +269,7 @@ final class CacheStore {
             key = variants.key(key, asked.discriminator(), head);
             variants.admit(asked.discriminator(), key).ifPresent(this::evictVariant);
         }
-        Entry stored = entries.put(key, entry);
+        MemoryEntry stored = entries.put(key, entry);
         if (stored == null) {
             stats.crowded.increment();
             dropOnDisk(key);
@@ -329,7 +329,7 @@ final class CacheStore {
         dropOnDisk(entry.key());
     }
 
-    private void writeOnDisk(String key, Entry stored) {
+    private void writeOnDisk(String key, MemoryEntry stored) {
         DiskTier known = disk;
         if (known != null) {
             known.write(key, stored);

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.StoredBody;
-import io.weir.policy.cache.Entry.EntryBytes;
+import io.weir.policy.cache.MemoryEntry.EntryBytes;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.disk.Alive;
 import io.weir.policy.cache.disk.DiskIndex;

@@ -162,7 +162,7 @@ final class DiskTier {
     }
 
     /** Queues a write. Any older disk copy is out of date immediately. */
-    void write(String key, Entry entry) {
+    void write(String key, MemoryEntry entry) {
         long bytes = entry.weight();
         boolean fits = bytes <= mostBytes / PART_OF_ALL
                 && pendingBytes.get() + bytes <= mostPending

@@ -3,8 +3,8 @@ package io.weir.policy.cache;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
-import io.weir.policy.cache.Entry.EntryBytes;
-import io.weir.policy.cache.Entry.RouteIds;
+import io.weir.policy.cache.MemoryEntry.EntryBytes;
+import io.weir.policy.cache.MemoryEntry.RouteIds;
 import io.weir.policy.cache.memory.Slabs;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,14 +23,14 @@ final class MemoryTier {
     private static final int ROUNDS = 8;
     private static final int AT_ONCE = 16;
 
-    private final Entry.Memory memory;
+    private final MemoryEntry.Memory memory;
     private final Cache<Slot, Slot> slots;
     private final Decoded decoded;
     private final Figures stats;
 
     MemoryTier(long most, Figures figures) {
         this.stats = figures;
-        memory = new Entry.Memory(new Slabs(most), new RouteIds());
+        memory = new MemoryEntry.Memory(new Slabs(most), new RouteIds());
         decoded = new Decoded(most);
         slots = Caffeine.newBuilder()
                 .maximumWeight(most - most / LEFT_FREE)
@@ -45,8 +45,8 @@ final class MemoryTier {
             return;
         }
         if (cause == RemovalCause.SIZE) {
-            boolean stale =
-                    slot instanceof Entry entry && EntryBytes.isStale(entry.slab(), entry.at(), System.nanoTime());
+            boolean stale = slot instanceof MemoryEntry entry
+                    && EntryBytes.isStale(entry.slab(), entry.at(), System.nanoTime());
             (stale ? stats.expired : stats.evicted).increment();
         } else if (cause == RemovalCause.REPLACED) {
             stats.replaced.increment();
@@ -61,7 +61,7 @@ final class MemoryTier {
         if (slot instanceof VaryEntry signpost) {
             return signpost.key().equals(key) ? signpost.variants() : null;
         }
-        if (!(slot instanceof Entry entry)) {
+        if (!(slot instanceof MemoryEntry entry)) {
             return null;
         }
         Stored known = decoded.find(entry);
@@ -72,7 +72,7 @@ final class MemoryTier {
         return known != null && known.key().equals(key) ? known : null;
     }
 
-    private static <T> @Nullable T held(Entry entry, Function<Entry, @Nullable T> read) {
+    private static <T> @Nullable T held(MemoryEntry entry, Function<MemoryEntry, @Nullable T> read) {
         if (!entry.retain()) {
             return null;
         }
@@ -85,8 +85,8 @@ final class MemoryTier {
 
     /** Stores a copy. The entry is returned retained, since it may be evicted at once; null if memory is full. */
     @Nullable
-    Entry put(String key, Stored stored) {
-        Entry entry = entry(key, stored);
+    MemoryEntry put(String key, Stored stored) {
+        MemoryEntry entry = entry(key, stored);
         if (entry != null && entry.retain()) {
             slots.put(entry, entry);
         }
@@ -94,16 +94,16 @@ final class MemoryTier {
     }
 
     void putIfAbsent(String key, Stored stored) {
-        Entry entry = entry(key, stored);
+        MemoryEntry entry = entry(key, stored);
         if (entry != null && slots.asMap().putIfAbsent(entry, entry) != null) {
             entry.removed();
         }
     }
 
-    private @Nullable Entry entry(String key, Stored stored) {
-        Entry entry = Entry.of(memory, key, stored);
+    private @Nullable MemoryEntry entry(String key, Stored stored) {
+        MemoryEntry entry = MemoryEntry.of(memory, key, stored);
         for (int round = 0; entry == null && round < ROUNDS && makeRoom(); round++) {
-            entry = Entry.of(memory, key, stored);
+            entry = MemoryEntry.of(memory, key, stored);
         }
         return entry;
     }
@@ -138,7 +138,7 @@ final class MemoryTier {
     /** Removes exactly this response, not a replacement. */
     @SuppressWarnings("ReferenceEquality")
     void remove(Stored stored) {
-        Entry entry = stored.entry();
+        MemoryEntry entry = stored.entry();
         if (entry == null && !stored.key().isEmpty()) {
             remove(stored.key());
         }
@@ -168,8 +168,8 @@ final class MemoryTier {
     long removeIf(Predicate<Stored> meant) {
         long count = 0;
         for (Slot slot : slots.asMap().values()) {
-            if (slot instanceof Entry entry) {
-                Stored stored = held(entry, Entry::decoded);
+            if (slot instanceof MemoryEntry entry) {
+                Stored stored = held(entry, MemoryEntry::decoded);
                 if (stored != null && meant.test(stored)) {
                     remove(stored);
                     count++;
@@ -254,20 +254,20 @@ final class MemoryTier {
             places = new Stored[(int) Long.highestOneBit(wanted)];
         }
 
-        private int place(Entry entry) {
+        private int place(MemoryEntry entry) {
             return (int) (entry.hash() >>> 40) & places.length - 1;
         }
 
         /** Null unless exactly this entry is cached. */
         @SuppressWarnings("ReferenceEquality")
         @Nullable
-        Stored find(Entry entry) {
+        Stored find(MemoryEntry entry) {
             Stored known = places[place(entry)];
             return known != null && known.entry() == entry ? known : null;
         }
 
         void keep(@Nullable Stored stored) {
-            Entry entry = stored == null || isLarge(stored) ? null : stored.entry();
+            MemoryEntry entry = stored == null || isLarge(stored) ? null : stored.entry();
             if (entry != null) {
                 places[place(entry)] = stored;
             }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Stored implements Held {
     private static final long NANOS = 1_000_000_000L;
 
-    private final @Nullable Entry entry;
+    private final @Nullable MemoryEntry entry;
     private final String key;
     private final String route;
     private final PurgeTarget place;
@@ -57,7 +57,7 @@ final class Stored implements Held {
 
     /** A response found in memory or, without {@code entry}, on disk. */
     Stored(
-            @Nullable Entry entry,
+            @Nullable MemoryEntry entry,
             StoredBody body,
             String key,
             String route,
@@ -83,7 +83,7 @@ final class Stored implements Held {
 
     /** The memory entry, or null. */
     @Nullable
-    Entry entry() {
+    MemoryEntry entry() {
         return entry;
     }
 
@@ -140,13 +140,13 @@ final class Stored implements Held {
 
     /** The last purge number it was checked against. A memory entry keeps only the low 32 bits. */
     long checked() {
-        Entry known = entry;
+        MemoryEntry known = entry;
         return known == null ? checked : known.checked & 0xFFFFFFFFL;
     }
 
     /** Records a check against the purge log up to this number. */
     void check(long number) {
-        Entry known = entry;
+        MemoryEntry known = entry;
         if (known != null) {
             known.checked = (int) number;
         }

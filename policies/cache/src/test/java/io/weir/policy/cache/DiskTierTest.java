@@ -86,7 +86,7 @@ final class DiskTierTest {
     }
 
     private static void put(MemoryTier memory, DiskTier disk, int number, int length, String... tags) {
-        Entry entry = memory.put(key(number), MemoryTierTest.answer(number, body(number, length), tags));
+        MemoryEntry entry = memory.put(key(number), MemoryTierTest.answer(number, body(number, length), tags));
         assertNotNull(entry);
         disk.write(key(number), entry);
         entry.release();
@@ -162,7 +162,7 @@ final class DiskTierTest {
         disk.flush();
         assertNull(load(disk, key(1)), reason + ", at once");
         Stored later = MemoryTierTest.answer(2, body(2, 100), purges.last(), "red");
-        Entry entry = memory.put(key(2), later);
+        MemoryEntry entry = memory.put(key(2), later);
         assertNotNull(entry);
         disk.write(key(2), entry);
         entry.release();

@@ -22,7 +22,7 @@ final class KilledWriter {
         for (int step = 0; ; step++) {
             int number = random.nextInt(KEYS);
             byte[] body = body(number, step, random.nextInt(5_000));
-            Entry entry = memory.put(DiskTierTest.key(number), MemoryTierTest.answer(number, body));
+            MemoryEntry entry = memory.put(DiskTierTest.key(number), MemoryTierTest.answer(number, body));
             if (entry != null) {
                 disk.write(DiskTierTest.key(number), entry);
                 entry.release();

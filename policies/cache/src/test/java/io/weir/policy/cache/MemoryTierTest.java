@@ -82,7 +82,7 @@ final class MemoryTierTest {
     }
 
     private static boolean put(MemoryTier tier, String key, Stored stored) {
-        Entry entry = tier.put(key, stored);
+        MemoryEntry entry = tier.put(key, stored);
         if (entry != null) {
             entry.release();
         }

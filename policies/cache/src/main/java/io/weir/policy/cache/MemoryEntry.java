@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * A response in the memory tier: 40 bytes on the heap and an off-heap {@link EntryBytes} record. Kept minimal, because
  * there may be millions. Reference-counted by the store and by readers.
  */
-class Entry extends Slot implements StoredBody {
-    private static final AtomicIntegerFieldUpdater<Entry> HOLDERS =
-            AtomicIntegerFieldUpdater.newUpdater(Entry.class, "holders");
+class MemoryEntry extends Slot implements StoredBody {
+    private static final AtomicIntegerFieldUpdater<MemoryEntry> HOLDERS =
+            AtomicIntegerFieldUpdater.newUpdater(MemoryEntry.class, "holders");
     /** This object, the table's node and slot, Caffeine's node and sketch (policies/cache/docs/design.md). */
     private static final int OVERHEAD = 136;
 
@@ -35,7 +35,7 @@ class Entry extends Slot implements StoredBody {
     volatile int checked;
 
     /** @param address of its record, which the entry frees */
-    Entry(long hash, Memory memory, long address, long checked) {
+    MemoryEntry(long hash, Memory memory, long address, long checked) {
         super(hash);
         this.memory = memory;
         this.address = address;
@@ -43,7 +43,7 @@ class Entry extends Slot implements StoredBody {
     }
 
     /** An entry whose body is stored separately. */
-    static final class Large extends Entry {
+    static final class Large extends MemoryEntry {
         private final Pieces pieces;
 
         /** @param pieces already retained for this entry */
@@ -126,7 +126,7 @@ class Entry extends Slot implements StoredBody {
     record Memory(Slabs slabs, RouteIds routes) {}
 
     /** Null if memory is full or the response cannot be encoded. */
-    static @Nullable Entry of(Memory memory, String key, Stored stored) {
+    static @Nullable MemoryEntry of(Memory memory, String key, Stored stored) {
         EntryBytes record = EntryBytes.of(key, stored, memory.routes());
         if (record == null) {
             return null;
@@ -151,7 +151,7 @@ class Entry extends Slot implements StoredBody {
             return new Large(hash(key), memory, address, stored.checked(), pieces);
         }
         Pieces.copy(body, 0, (int) body.length(), slab, Slabs.at(address) + record.length());
-        return new Entry(hash(key), memory, address, stored.checked());
+        return new MemoryEntry(hash(key), memory, address, stored.checked());
     }
 
     /** Shares a body that is already in the slabs, as after a 304. */
@@ -239,7 +239,7 @@ class Entry extends Slot implements StoredBody {
             to.put(at + FIXED + key.length + tags.length, head);
         }
 
-        static Stored read(Entry entry, RouteIds routes) {
+        static Stored read(MemoryEntry entry, RouteIds routes) {
             ByteBuffer from = entry.slab();
             int at = entry.at();
             int keyLength = from.getShort(at + KEY) & MAX_TEXT;
