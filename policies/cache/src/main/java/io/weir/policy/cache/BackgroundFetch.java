@@ -65,7 +65,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
     /** Forwards to the backend. */
     private Outcome forward() {
         store.stats.misses.increment();
-        new Fetch(store, asked, flight, stale, why).begin(exchange);
+        new UpstreamFetch(store, asked, flight, stale, why).begin(exchange);
         return Outcome.CONTINUE;
     }
 

@@ -2,9 +2,9 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.cache.Fetch.HeadFetch;
 import io.weir.policy.cache.InvalidationFilter.Invalidation;
 import io.weir.policy.cache.StoredAnswers.CacheStatus;
+import io.weir.policy.cache.UpstreamFetch.HeadFetch;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
@@ -190,7 +190,7 @@ public final class CacheFilter implements Filter {
         }
         store.stats.misses.increment();
         exchange.log().cache(stored == null ? "miss" : "stale-miss");
-        new Fetch(store, asked, own, stored, why).begin(exchange);
+        new UpstreamFetch(store, asked, own, stored, why).begin(exchange);
         return Outcome.CONTINUE;
     }
 

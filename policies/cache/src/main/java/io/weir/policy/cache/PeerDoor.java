@@ -121,7 +121,7 @@ public final class PeerDoor implements Filter {
         RequestHead selecting = PeerWords.copy(exchange.head(), asked);
         PeerCacheRequest ask = store.peerRequest(
                 PeerCacheRequest.Kind.PULL, store.peering().circle().self(), question.ask.flight(), asked);
-        byte[] request = PeerWords.request(selecting, asked, ask, peer, Fetch.conditions(stale));
+        byte[] request = PeerWords.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
         Pulled pulled = new Pulled(store, asked, own);
         new Transfer(store, exchange, peer, asked, selecting, own, stale, false, pulled).begin(request);
     }

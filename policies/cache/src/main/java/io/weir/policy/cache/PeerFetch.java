@@ -110,7 +110,7 @@ final class PeerFetch implements Transfer.TransferListener {
 
     private void ask(CachePeer peer) {
         PeerCacheRequest ask = store.peerRequest(PeerCacheRequest.Kind.ASK, circle.self(), flight.number(), asked);
-        byte[] question = PeerWords.request(selecting, asked, ask, peer, Fetch.conditions(stale));
+        byte[] question = PeerWords.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
         new Transfer(store, exchange, peer, asked, selecting, flight, stale, true, this).begin(question);
     }
 

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Receives a response from a peer's cache and feeds a pending fetch, like {@link Fetch}. Confined to one loop. */
+/** Receives a response from a peer's cache and feeds a pending fetch, like {@link UpstreamFetch}. Confined to one loop. */
 final class Transfer implements PeerAnswer {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 

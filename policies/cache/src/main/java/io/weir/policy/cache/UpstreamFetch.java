@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** An upstream fetch. Stores the response as it streams, or revalidates an entry (RFC 9111 §3, §4.3). */
-final class Fetch implements AnswerWatch {
+final class UpstreamFetch implements AnswerWatch {
     private final CacheStore store;
     private final CacheRequest asked;
     private final @Nullable Flight flight;
@@ -38,7 +38,8 @@ final class Fetch implements AnswerWatch {
      * @param stale the entry to revalidate, or null; retained until the fetch ends
      * @param forwarded the {@code Cache-Status} forward reason (RFC 9211 §2.2)
      */
-    Fetch(CacheStore store, CacheRequest asked, @Nullable Flight flight, @Nullable Stored stale, String forwarded) {
+    UpstreamFetch(
+            CacheStore store, CacheRequest asked, @Nullable Flight flight, @Nullable Stored stale, String forwarded) {
         this.store = store;
         this.asked = asked;
         this.flight = flight;
@@ -285,13 +286,13 @@ final class Fetch implements AnswerWatch {
         private final CacheStore store;
         private final @Nullable Stored known;
         private final String forwarded;
-        private final Fetch fetch;
+        private final UpstreamFetch fetch;
 
         /** @param known the entry that could not satisfy the request, or null */
         HeadFetch(CacheStore store, CacheRequest asked, @Nullable Stored known, String forwarded) {
             this.store = store;
             this.forwarded = forwarded;
-            this.fetch = new Fetch(store, asked, null, known, forwarded);
+            this.fetch = new UpstreamFetch(store, asked, null, known, forwarded);
             this.known = fetch.stale();
         }
 
