@@ -68,7 +68,7 @@ final class CacheStore {
     private final Authorities authorities;
     private final String fingerprint;
     private volatile @Nullable DiskTier disk;
-    final Figures stats = new Figures();
+    final CacheStats stats = new CacheStats();
 
     CacheStore(CachePolicy policy, BooleanSupplier current, CachePeers peering, Authorities authorities) {
         this.authorities = authorities;

@@ -26,9 +26,9 @@ final class MemoryTier {
     private final MemoryEntry.Memory memory;
     private final Cache<Slot, Slot> slots;
     private final Decoded decoded;
-    private final Figures stats;
+    private final CacheStats stats;
 
-    MemoryTier(long most, Figures figures) {
+    MemoryTier(long most, CacheStats figures) {
         this.stats = figures;
         memory = new MemoryEntry.Memory(new Slabs(most), new RouteIds());
         decoded = new Decoded(most);

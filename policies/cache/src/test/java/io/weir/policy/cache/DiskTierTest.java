@@ -118,7 +118,7 @@ final class DiskTierTest {
 
     @Test
     void whatWasStoredIsThereAfterARestart() {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog());
         for (int i = 0; i < 20; i++) {
             put(memory, disk, i, i * 1_000, "red");
@@ -152,7 +152,7 @@ final class DiskTierTest {
         "ALL, '', everything"
     })
     void whatWasPurgedIsNotThereAfterARestart(Purge.Kind kind, String value, String reason) {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         PurgeLog purges = new PurgeLog();
         DiskTier disk = open(root, purges);
         put(memory, disk, 1, 100, "red");
@@ -177,7 +177,7 @@ final class DiskTierTest {
 
     @Test
     void aPurgeThatIsLearnedOfAfterTheRestartHoldsForWhatWasThereBefore() {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100, "red");
         put(memory, disk, 2, 100, "blue");
@@ -202,7 +202,7 @@ final class DiskTierTest {
     })
     void whatANodeFindsThatWasAwayForTooLongIsNotBelieved(long ago, boolean believed, String reason)
             throws IOException {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100);
         disk.flush();
@@ -223,7 +223,7 @@ final class DiskTierTest {
     })
     void whatIsFoundIsBelievedWhereSomebodyKnowsAllPurges(
             boolean aloneBefore, boolean aloneNow, boolean believed, String reason) {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog(), () -> true, () -> aloneBefore);
         put(memory, disk, 1, 100);
         disk.flush();
@@ -240,7 +240,7 @@ final class DiskTierTest {
 
     @Test
     void nothingIsFoundBeforeAllPurgesAreKnown() {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100, "red");
         put(memory, disk, 2, 100, "blue");
@@ -264,7 +264,7 @@ final class DiskTierTest {
     /** Which it does not forget with the log of its life: the next has nothing else to go by when the cluster has forgotten. */
     @Test
     void whatWasPurgedBeforeItIsOpenedHoldsInLaterLivesAsWell() {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         CacheStores first = new CacheStores(root);
         first.of(policy(SIZE));
         Path folder = root.resolve("cache").resolve(policy(SIZE).name());
@@ -309,7 +309,7 @@ final class DiskTierTest {
 
     @Test
     void whatAnotherPolicyWroteIsNotFound() throws IOException {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100);
         disk.flush();
@@ -322,7 +322,7 @@ final class DiskTierTest {
 
     @Test
     void thereIsNoMoreThanWasSaidAndWhatIsOldestGoesFirst() {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog());
         for (int i = 0; i < 300; i++) {
             put(memory, disk, i, 10_000);
@@ -350,7 +350,7 @@ final class DiskTierTest {
 
     @Test
     void aDiskThatFailsIsSwitchedOffAndNotBelievedAfterwards() throws IOException {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = open(root, new PurgeLog());
         put(memory, disk, 1, 100);
         disk.flush();
@@ -370,7 +370,7 @@ final class DiskTierTest {
 
     @Test
     void filesAreForTheNodeAlone() throws IOException {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         Path folder = root.resolve("a/b");
         DiskTier disk = open(folder, new PurgeLog());
         put(memory, disk, 1, 100);
@@ -388,7 +388,7 @@ final class DiskTierTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({"flipped", "cut off"})
     void nothingWrongIsFoundWhateverHappensToAByte(String what) throws IOException {
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         PurgeLog purges = new PurgeLog();
         DiskTier disk = open(root, purges);
         put(memory, disk, 1, 60, "red");

@@ -16,7 +16,7 @@ final class KilledWriter {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         Path root = Path.of(args[0]);
-        MemoryTier memory = new MemoryTier(1 << 20, new Figures());
+        MemoryTier memory = new MemoryTier(1 << 20, new CacheStats());
         DiskTier disk = DiskTierTest.open(root, new PurgeLog());
         Random random = new Random();
         for (int step = 0; ; step++) {

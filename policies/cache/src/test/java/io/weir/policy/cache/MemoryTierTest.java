@@ -110,7 +110,7 @@ final class MemoryTierTest {
     @ParameterizedTest(name = "a body of {0} bytes")
     @ValueSource(ints = {0, 1, 100, 4_000, 70_000, 200_000})
     void whatIsFoundIsWhatWasPut(int length) {
-        MemoryTier tier = new MemoryTier(1 << 20, new Figures());
+        MemoryTier tier = new MemoryTier(1 << 20, new CacheStats());
         Stored given = answer(1, 3, length, "red", "blue");
         assertTrue(put(tier, key(1), given));
 
@@ -131,7 +131,7 @@ final class MemoryTierTest {
 
     @Test
     void whatIsDroppedWhileItIsSentStaysUntilItHasBeen() {
-        MemoryTier tier = new MemoryTier(1 << 20, new Figures());
+        MemoryTier tier = new MemoryTier(1 << 20, new CacheStats());
         put(tier, key(1), answer(1, 1, 100_000));
         Stored found = find(tier, 1);
         assertNotNull(found);
@@ -154,7 +154,7 @@ final class MemoryTierTest {
     @ParameterizedTest(name = "the older one goes first: {0}")
     @ValueSource(booleans = {true, false})
     void aNewHeadSharesTheBody(boolean olderFirst) {
-        MemoryTier tier = new MemoryTier(1 << 20, new Figures());
+        MemoryTier tier = new MemoryTier(1 << 20, new CacheStats());
         put(tier, key(1), answer(1, 1, 200_000));
         Stored old = find(tier, 1);
         assertNotNull(old);
@@ -177,7 +177,7 @@ final class MemoryTierTest {
     void itAgreesWithAMapWhateverIsDone() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        Figures figures = new Figures();
+        CacheStats figures = new CacheStats();
         MemoryTier tier = new MemoryTier(1 << 20, figures);
         Map<Integer, Integer> model = new HashMap<>();
         long puts = 0;
@@ -216,7 +216,7 @@ final class MemoryTierTest {
     @Test
     void manyThreadsNeverSeeAByteOfSomethingElse() throws Exception {
         long seed = System.nanoTime();
-        MemoryTier tier = new MemoryTier(512 << 10, new Figures());
+        MemoryTier tier = new MemoryTier(512 << 10, new CacheStats());
         ExecutorService threads = Executors.newFixedThreadPool(6);
         List<Future<Integer>> results = new ArrayList<>();
         for (int thread = 0; thread < 6; thread++) {

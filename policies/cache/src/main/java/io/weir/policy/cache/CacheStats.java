@@ -4,7 +4,7 @@ import io.weir.policy.api.Caches;
 import java.util.concurrent.atomic.LongAdder;
 
 /** A cache's counters on this node. */
-final class Figures {
+final class CacheStats {
     final LongAdder hits = new LongAdder();
     final LongAdder stale = new LongAdder();
     final LongAdder misses = new LongAdder();
