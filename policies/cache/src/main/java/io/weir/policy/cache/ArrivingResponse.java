@@ -205,7 +205,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
                 return end(Optional.empty());
             }
             BackgroundFetch.begin(store, exchange, asked, null, "uri-miss");
-            Flight flight = store.flight(store.flightKey(asked, exchange.head()));
+            PendingFetch flight = store.flight(store.flightKey(asked, exchange.head()));
             if (flight == null) {
                 return look(looks + 1); // it has just completed
             }
@@ -213,7 +213,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
             return Outcome.WAIT;
         }
 
-        private Outcome goOn(Flight flight, int looks) {
+        private Outcome goOn(PendingFetch flight, int looks) {
             if (wanted.store.isPending(flight, false)) {
                 return look(looks);
             }

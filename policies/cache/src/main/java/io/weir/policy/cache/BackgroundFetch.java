@@ -20,7 +20,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
     private final FilterContext exchange;
     private final CacheStore store;
     private final CacheRequest asked;
-    private final Flight flight;
+    private final PendingFetch flight;
     private final @Nullable Stored stale;
     private final String why;
 
@@ -28,7 +28,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
             FilterContext exchange,
             CacheStore store,
             CacheRequest asked,
-            Flight flight,
+            PendingFetch flight,
             @Nullable Stored stale,
             String why) {
         this.exchange = exchange;
@@ -48,7 +48,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
     static void begin(
             CacheStore store, FilterContext exchange, CacheRequest asked, @Nullable Stored stale, String why) {
         CacheRequest whole = asked.unconditional();
-        Flight flight = store.flight(whole, exchange.head());
+        PendingFetch flight = store.flight(whole, exchange.head());
         if (store.flight(flight.key()) == null) {
             exchange.background()
                     .repeat(own -> store.join(flight) == null

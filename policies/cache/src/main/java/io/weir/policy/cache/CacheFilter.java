@@ -146,12 +146,12 @@ public final class CacheFilter implements Filter {
                     && !asked.control().noCache();
             return fills ? fill(exchange, asked, why) : pass(exchange, why, "range");
         }
-        Flight own = null;
+        PendingFetch own = null;
         if (waitable) {
             own = store.flight(asked, exchange.head());
             // Other requests do not wait for a client's conditional request, which may yield a 304.
             boolean feeds = !asked.conditional() || asksAbout || PeerFetch.shouldQueryPeer(store, asked);
-            Flight other = feeds ? store.join(own) : store.flight(own.key());
+            PendingFetch other = feeds ? store.join(own) : store.flight(own.key());
             if (other != null && waits < MAX_WAITS && !asked.control().noCache()) {
                 if (waits == 0) {
                     store.stats.coalesced.increment();
@@ -182,9 +182,13 @@ public final class CacheFilter implements Filter {
 
     /** Forwards to the backend. */
     private Outcome forward(
-            FilterContext exchange, CacheRequest asked, @Nullable Flight flight, @Nullable Stored stored, String why) {
+            FilterContext exchange,
+            CacheRequest asked,
+            @Nullable PendingFetch flight,
+            @Nullable Stored stored,
+            String why) {
         boolean asksAbout = stored != null && stored.head().hasValidator();
-        Flight own = asked.conditional() && !asksAbout ? null : flight;
+        PendingFetch own = asked.conditional() && !asksAbout ? null : flight;
         if (flight != null && own == null) {
             store.complete(flight);
         }
@@ -197,7 +201,7 @@ public final class CacheFilter implements Filter {
     /** For a range request, fetches the whole response in the background if it is cacheable, and waits for it. */
     private Outcome fill(FilterContext exchange, CacheRequest asked, String why) {
         String key = store.flightKey(asked, exchange.head());
-        Flight other = store.flight(key);
+        PendingFetch other = store.flight(key);
         if (other != null) {
             store.stats.coalesced.increment();
         } else {
@@ -230,11 +234,11 @@ public final class CacheFilter implements Filter {
     private final class Peers implements PeerFetch.PeerFetchCallback {
         private final FilterContext exchange;
         private final CacheRequest asked;
-        private final Flight flight;
+        private final PendingFetch flight;
         private final @Nullable Stored stored;
         private final String why;
 
-        Peers(FilterContext exchange, CacheRequest asked, Flight flight, @Nullable Stored stored, String why) {
+        Peers(FilterContext exchange, CacheRequest asked, PendingFetch flight, @Nullable Stored stored, String why) {
             this.exchange = exchange;
             this.asked = asked;
             this.flight = flight;
@@ -257,7 +261,7 @@ public final class CacheFilter implements Filter {
 
         @Override
         public void fill(boolean forOthers) {
-            Flight own = forOthers ? flight : null;
+            PendingFetch own = forOthers ? flight : null;
             if (own == null) {
                 store.complete(flight);
             }
@@ -265,12 +269,12 @@ public final class CacheFilter implements Filter {
         }
     }
 
-    private void await(FilterContext exchange, CacheRequest asked, Flight flight, int waits, String why) {
+    private void await(FilterContext exchange, CacheRequest asked, PendingFetch flight, int waits, String why) {
         flight.await(exchange, asked.needsCompleteBody(), () -> resume(exchange, asked, flight, waits, why));
     }
 
     /** Called when the fetch starts streaming, completes or fails, or after a short timeout. */
-    private void resume(FilterContext exchange, CacheRequest asked, Flight flight, int waits, String why) {
+    private void resume(FilterContext exchange, CacheRequest asked, PendingFetch flight, int waits, String why) {
         if (store.isPending(flight, asked.needsCompleteBody())) {
             waitOn(exchange, asked, flight, waits, why);
             return;
@@ -288,7 +292,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** A range request waits only briefly, since the backend can serve the range directly. */
-    private void waitOn(FilterContext exchange, CacheRequest asked, Flight flight, int waits, String why) {
+    private void waitOn(FilterContext exchange, CacheRequest asked, PendingFetch flight, int waits, String why) {
         if (asked.ranged() && waited(exchange) < MAX_RANGE_WAIT_NANOS) {
             exchange.resume(Outcome.WAIT);
             await(exchange, asked, flight, waits, why);

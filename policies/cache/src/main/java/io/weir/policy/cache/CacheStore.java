@@ -59,7 +59,7 @@ final class CacheStore {
             .expireAfterWrite(PROPAGATION_TIME)
             .executor(Runnable::run)
             .build();
-    private final ConcurrentHashMap<String, Flight> flights = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, PendingFetch> flights = new ConcurrentHashMap<>();
     private final AtomicLong inFlight = new AtomicLong();
     private final AtomicLong invalidations = new AtomicLong();
     private final PurgeLog purges = new PurgeLog();
@@ -283,7 +283,7 @@ final class CacheStore {
         stored.release();
         authorities.add(entry.place().authority());
         passing.invalidate(Slot.hash(asked.coalescingKey()));
-        Flight waiting = flights.get(flightKey(asked, head));
+        PendingFetch waiting = flights.get(flightKey(asked, head));
         if (waiting != null) {
             waiting.wake(); // requests that gave up on an earlier fetch
         }
@@ -370,19 +370,19 @@ final class CacheStore {
     }
 
     /** Creates a pending fetch, which starts with {@link #join}. */
-    Flight flight(CacheRequest asked, RequestHead head) {
-        return new Flight(flightKey(asked, head), asked.place(), peering.clock());
+    PendingFetch flight(CacheRequest asked, RequestHead head) {
+        return new PendingFetch(flightKey(asked, head), asked.place(), peering.clock());
     }
 
     /** Returns the existing fetch, or null if {@code own} was registered. */
     @Nullable
-    Flight join(Flight own) {
+    PendingFetch join(PendingFetch own) {
         return flights.putIfAbsent(own.key(), own);
     }
 
     /** The pending fetch for a key, or null. */
     @Nullable
-    Flight flight(String key) {
+    PendingFetch flight(String key) {
         return flights.get(key);
     }
 
@@ -392,15 +392,15 @@ final class CacheStore {
                 && !variants.names().isEmpty();
     }
 
-    /** Whether waiters should keep waiting; see {@link Flight#isPending}. */
+    /** Whether waiters should keep waiting; see {@link PendingFetch#isPending}. */
     @SuppressWarnings("ReferenceEquality") // whether another has taken its place
-    boolean isPending(Flight flight, boolean forAll) {
+    boolean isPending(PendingFetch flight, boolean forAll) {
         return flights.get(flight.key()) == flight && flight.isPending(forAll);
     }
 
     /** The streaming response, if new requests may use it. Otherwise null, and the fetch takes no more waiters. */
     @Nullable
-    ArrivingResponse begun(Flight flight, boolean forAll) {
+    ArrivingResponse begun(PendingFetch flight, boolean forAll) {
         ArrivingResponse arriving = flight.arriving();
         if (arriving == null || forAll || flight.isOutdated() || isPurged(arriving.entry())) {
             retire(flight);
@@ -410,12 +410,12 @@ final class CacheStore {
     }
 
     /** Stops further requests from joining. */
-    void retire(Flight flight) {
+    void retire(PendingFetch flight) {
         flights.remove(flight.key(), flight);
         flights.remove(flight.variantKey(), flight);
     }
 
-    void complete(Flight flight) {
+    void complete(PendingFetch flight) {
         retire(flight);
         flight.complete();
     }
@@ -432,7 +432,7 @@ final class CacheStore {
      *
      * @param flight the fetch for {@code head}, which stays joinable under its variant's key
      */
-    void recordVary(CacheRequest asked, List<String> vary, Flight flight, RequestHead head) {
+    void recordVary(CacheRequest asked, List<String> vary, PendingFetch flight, RequestHead head) {
         if (vary.isEmpty()) {
             return;
         }

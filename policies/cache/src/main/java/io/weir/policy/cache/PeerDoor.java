@@ -94,9 +94,9 @@ public final class PeerDoor implements Filter {
 
     private Outcome joinOrGrant(FilterContext exchange, PeerLookup question, @Nullable Stored stale, int waits) {
         CacheStore store = question.store;
-        Flight own = store.flight(question.asked, exchange.head());
+        PendingFetch own = store.flight(question.asked, exchange.head());
         boolean leaving = stores.isLeaving();
-        Flight other = leaving ? store.flight(own.key()) : store.join(own);
+        PendingFetch other = leaving ? store.flight(own.key()) : store.join(own);
         if (other != null) {
             return join(exchange, question, other, waits);
         }
@@ -115,7 +115,7 @@ public final class PeerDoor implements Filter {
 
     /** Copies the response that the peer is about to fetch into this node's cache. */
     private static void pull(
-            FilterContext exchange, PeerLookup question, Flight own, @Nullable Stored stale, CachePeer peer) {
+            FilterContext exchange, PeerLookup question, PendingFetch own, @Nullable Stored stale, CachePeer peer) {
         CacheStore store = question.store;
         CacheRequest asked = question.asked;
         RequestHead selecting = PeerWords.copy(exchange.head(), asked);
@@ -127,7 +127,8 @@ public final class PeerDoor implements Filter {
     }
 
     /** Releases local waiters if the pull fails. */
-    private record Pulled(CacheStore store, CacheRequest asked, Flight flight) implements Transfer.TransferListener {
+    private record Pulled(CacheStore store, CacheRequest asked, PendingFetch flight)
+            implements Transfer.TransferListener {
         @Override
         public void waiting() {}
 
@@ -151,7 +152,7 @@ public final class PeerDoor implements Filter {
         }
     }
 
-    private Outcome join(FilterContext exchange, PeerLookup question, @Nullable Flight flight, int waits) {
+    private Outcome join(FilterContext exchange, PeerLookup question, @Nullable PendingFetch flight, int waits) {
         boolean pulls = question.ask.kind() == PeerCacheRequest.Kind.PULL;
         if (flight == null || cannotJoin(question.ask, flight) || waits == (pulls ? MAX_PULL_WAITS : MAX_WAITS)) {
             return replyStatus(exchange, PeerWords.ALONE);
@@ -167,12 +168,12 @@ public final class PeerDoor implements Filter {
     }
 
     /** Whether joining would deadlock, or the pull refers to a different fetch. */
-    private static boolean cannotJoin(PeerCacheRequest ask, Flight flight) {
+    private static boolean cannotJoin(PeerCacheRequest ask, PendingFetch flight) {
         return ask.kind() == PeerCacheRequest.Kind.PULL ? flight.number() != ask.flight() : flight.waitsFor(ask.from());
     }
 
     /** Continues after a wait: the response has started, the fetch has ended, or it is still pending. */
-    private Outcome resume(FilterContext exchange, PeerLookup question, Flight flight, int waits) {
+    private Outcome resume(FilterContext exchange, PeerLookup question, PendingFetch flight, int waits) {
         CacheStore store = question.store;
         boolean whole = question.asked.conditional();
         if (store.isPending(flight, whole)) {

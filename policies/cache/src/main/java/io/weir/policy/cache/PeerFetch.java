@@ -20,7 +20,7 @@ final class PeerFetch implements Transfer.TransferListener {
     private final CacheStore store;
     private final FilterContext exchange;
     private final CacheRequest asked;
-    private final Flight flight;
+    private final PendingFetch flight;
     private final @Nullable Stored stale;
     private final PeerFetchCallback then;
     private final RequestHead selecting;
@@ -46,7 +46,7 @@ final class PeerFetch implements Transfer.TransferListener {
             CacheStore store,
             FilterContext exchange,
             CacheRequest asked,
-            Flight flight,
+            PendingFetch flight,
             @Nullable Stored stale,
             PeerBook.Circle circle,
             PeerFetchCallback then) {
@@ -66,7 +66,7 @@ final class PeerFetch implements Transfer.TransferListener {
             CacheStore store,
             FilterContext exchange,
             CacheRequest asked,
-            Flight flight,
+            PendingFetch flight,
             @Nullable Stored stale,
             PeerFetchCallback then) {
         PeerBook.Circle circle = store.peering().circle();

@@ -25,7 +25,7 @@ final class Transfer implements PeerAnswer {
     private final CacheStore store;
     private final CacheRequest asked;
     private final RequestHead selecting;
-    private final Flight flight;
+    private final PendingFetch flight;
     private final @Nullable Stored stale;
     private final boolean copy;
     private final TransferListener told;
@@ -72,7 +72,7 @@ final class Transfer implements PeerAnswer {
             CachePeer peer,
             CacheRequest asked,
             RequestHead selecting,
-            Flight flight,
+            PendingFetch flight,
             @Nullable Stored stale,
             boolean copy,
             TransferListener told) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class UpstreamFetch implements AnswerWatch {
     private final CacheStore store;
     private final CacheRequest asked;
-    private final @Nullable Flight flight;
+    private final @Nullable PendingFetch flight;
     private final @Nullable Stored stale;
     private final String forwarded;
     private final long purged;
@@ -39,7 +39,11 @@ final class UpstreamFetch implements AnswerWatch {
      * @param forwarded the {@code Cache-Status} forward reason (RFC 9211 §2.2)
      */
     UpstreamFetch(
-            CacheStore store, CacheRequest asked, @Nullable Flight flight, @Nullable Stored stale, String forwarded) {
+            CacheStore store,
+            CacheRequest asked,
+            @Nullable PendingFetch flight,
+            @Nullable Stored stale,
+            String forwarded) {
         this.store = store;
         this.asked = asked;
         this.flight = flight;
@@ -128,7 +132,7 @@ final class UpstreamFetch implements AnswerWatch {
 
     /** Streams the response to waiters if memory is reserved for all of it. */
     private void open(StoredHead arrived, FilterContext context) {
-        Flight own = flight;
+        PendingFetch own = flight;
         long length = length(arrived);
         if (own != null) {
             own.fetching(context.route().maxResponseNanos()); // for waiters that need the complete body
@@ -197,7 +201,7 @@ final class UpstreamFetch implements AnswerWatch {
     }
 
     private boolean isInTime() {
-        Flight own = flight;
+        PendingFetch own = flight;
         return own == null ? store.invalidations() == invalidations : !own.isOutdated();
     }
 
@@ -265,7 +269,7 @@ final class UpstreamFetch implements AnswerWatch {
 
     /** Releases all waiters. */
     private void complete() {
-        Flight own = flight;
+        PendingFetch own = flight;
         if (own == null || completed) {
             filling.end();
             return;

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A fetch in progress that other requests wait for. Thread-safe. */
-final class Flight {
+final class PendingFetch {
     /** How often waiters recheck the fetch. */
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -35,7 +35,7 @@ final class Flight {
     private volatile boolean fetchedHere;
 
     /** @param place the purge attributes known before the response */
-    Flight(String key, PurgeTarget place, LongSupplier clock) {
+    PendingFetch(String key, PurgeTarget place, LongSupplier clock) {
         this.clock = clock;
         this.key = key;
         this.place = place;
