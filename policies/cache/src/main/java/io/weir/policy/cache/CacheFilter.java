@@ -74,7 +74,8 @@ public final class CacheFilter implements Filter {
     }
 
     /** Serves the response even if it does not fit in memory. */
-    private Outcome loaded(FilterContext exchange, CacheRequest asked, String key, int loads, Optional<Held> found) {
+    private Outcome loaded(
+            FilterContext exchange, CacheRequest asked, String key, int loads, Optional<CacheValue> found) {
         boolean told = !asked.isDiscriminated() || !key.equals(asked.primary());
         return found.isPresent()
                         && found.get() instanceof Stored stored

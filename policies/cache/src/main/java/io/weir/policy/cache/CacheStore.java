@@ -117,7 +117,7 @@ final class CacheStore {
             return null;
         }
         String key = asked.primary();
-        Held held = entries.find(key);
+        CacheValue held = entries.find(key);
         if (held instanceof Variants variants) {
             key = variants.key(key, asked.discriminator(), head);
             held = entries.find(key);
@@ -126,7 +126,7 @@ final class CacheStore {
     }
 
     /** Loads an entry into memory and passes it to {@code then} on {@code loop}; empty if not found. */
-    void load(String key, Executor loop, Consumer<Optional<Held>> then) {
+    void load(String key, Executor loop, Consumer<Optional<CacheValue>> then) {
         DiskTier known = disk;
         if (known == null) {
             loop.execute(() -> then.accept(Optional.empty()));
@@ -137,7 +137,7 @@ final class CacheStore {
     }
 
     /** Skipped after any concurrent invalidation, which might have covered this entry. */
-    private boolean promote(String key, Held held, long before) {
+    private boolean promote(String key, CacheValue held, long before) {
         if (held instanceof Stored stored) {
             authorities.add(stored.place().authority());
             entries.putIfAbsent(key, stored);
@@ -172,7 +172,7 @@ final class CacheStore {
     @Nullable
     Stored find(CacheRequest asked, RequestHead head) {
         String key = asked.primary();
-        Held held = entries.find(key);
+        CacheValue held = entries.find(key);
         if (held instanceof Variants variants) {
             key = variants.key(key, asked.discriminator(), head);
             held = entries.find(key);

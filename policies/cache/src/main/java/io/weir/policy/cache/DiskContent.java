@@ -46,7 +46,7 @@ final class DiskContent {
     private record Marker(long place, Purge purge) {}
 
     /** @param corrupt whether the record is corrupt */
-    record DiskRead(@Nullable Held held, boolean corrupt) {
+    record DiskRead(@Nullable CacheValue held, boolean corrupt) {
         private static final DiskRead NOTHING = new DiskRead(null, false);
         private static final DiskRead SPOILT = new DiskRead(null, true);
     }
@@ -207,7 +207,7 @@ final class DiskContent {
         if (!in.readUTF().equals(key)) {
             return DiskRead.NOTHING;
         }
-        Held held = found.kind() == SIGNPOST ? variants(in) : stored(in, key, found.body(), place, nowMillis);
+        CacheValue held = found.kind() == SIGNPOST ? variants(in) : stored(in, key, found.body(), place, nowMillis);
         return new DiskRead(held, false);
     }
 

@@ -118,8 +118,8 @@ final class DiskTier {
      *
      * @param promote receives it first, off the loop; returns false if it is no longer valid
      */
-    void load(String key, Predicate<Held> promote, Executor loop, Consumer<Optional<Held>> then) {
-        CompletableFuture<Optional<Held>> loaded = new CompletableFuture<>();
+    void load(String key, Predicate<CacheValue> promote, Executor loop, Consumer<Optional<CacheValue>> then) {
+        CompletableFuture<Optional<CacheValue>> loaded = new CompletableFuture<>();
         loaded.completeOnTimeout(Optional.empty(), PATIENCE_OF_A_REQUEST_MILLIS, TimeUnit.MILLISECONDS)
                 .thenAcceptAsync(then, loop);
         try {
@@ -131,7 +131,7 @@ final class DiskTier {
 
     /** Reads an entry; blocks on the disk. */
     @Nullable
-    Held read(String key) {
+    CacheValue read(String key) {
         DiskContent known = writer.ready();
         if (known == null) {
             return null;
@@ -139,7 +139,7 @@ final class DiskTier {
         try {
             DiskContent.DiskRead answer = known.read(key, System.currentTimeMillis());
             corrupt.add(answer.corrupt() ? 1 : 0);
-            Held held = answer.held();
+            CacheValue held = answer.held();
             if (held instanceof Stored stored && purged.test(stored) || pending.containsKey(Slot.hash(key))) {
                 return null;
             }

@@ -56,7 +56,7 @@ final class MemoryTier {
 
     /** Null if absent. */
     @Nullable
-    Held find(String key) {
+    CacheValue find(String key) {
         Slot slot = slots.getIfPresent(new Slot(Slot.hash(key)));
         if (slot instanceof VaryEntry signpost) {
             return signpost.key().equals(key) ? signpost.variants() : null;

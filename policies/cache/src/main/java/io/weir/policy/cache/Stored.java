@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see StoredHead
  */
-final class Stored implements Held {
+final class Stored implements CacheValue {
     private static final long NANOS = 1_000_000_000L;
 
     private final @Nullable MemoryEntry entry;

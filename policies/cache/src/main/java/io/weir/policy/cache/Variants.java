@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /** The Vary index of one URL (RFC 9111 §4.1), with a limit on its variants. Thread-safe. */
-final class Variants implements Held {
+final class Variants implements CacheValue {
     /** Clients control header values, so one URL could otherwise crowd out the rest. */
     static final int MAX = 256;
 

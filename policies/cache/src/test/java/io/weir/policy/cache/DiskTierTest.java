@@ -92,7 +92,7 @@ final class DiskTierTest {
         entry.release();
     }
 
-    private static @Nullable Held load(DiskTier disk, String key) {
+    private static @Nullable CacheValue load(DiskTier disk, String key) {
         return disk.read(key);
     }
 
@@ -437,7 +437,7 @@ final class DiskTierTest {
             long now = System.currentTimeMillis();
             DiskContent content = DiskContent.open(log, DiskTier.alive(root, policy(SIZE)), now);
             for (int number = 1; number <= 4; number++) {
-                Held held = content.read(key(number), now).held();
+                CacheValue held = content.read(key(number), now).held();
                 if (held instanceof Stored stored) {
                     found++;
                     assertArrayEquals(body(number, 60), bytes(stored), what + " at " + at);
