@@ -30,7 +30,7 @@ public final class CacheFilter implements Filter {
 
     private final CacheStore store;
     private final CacheStores stores;
-    private final KeyRule rule;
+    private final CacheKeyRule rule;
     private final RouteKey route;
     private final SameResource same;
 

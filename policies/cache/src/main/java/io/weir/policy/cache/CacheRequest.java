@@ -49,7 +49,7 @@ record CacheRequest(
 
     private static final CacheControl NO_CACHE = CacheControl.parse("no-cache");
 
-    static CacheRequest of(FilterContext exchange, KeyRule rule, RouteKey route) {
+    static CacheRequest of(FilterContext exchange, CacheKeyRule rule, RouteKey route) {
         RequestHead head = exchange.head();
         String authority = authority(head, exchange.isSecure());
         String target = target(exchange, rule);
@@ -130,7 +130,7 @@ record CacheRequest(
     }
 
     /** Omits credentials in the query, which are private and do not reach backends. */
-    private static String target(FilterContext exchange, KeyRule rule) {
+    private static String target(FilterContext exchange, CacheKeyRule rule) {
         RequestHead head = exchange.head();
         String path = head.text(head.pathStart(), head.pathEnd());
         if (!head.hasQuery()) {

@@ -45,7 +45,7 @@ final class CacheStore {
     private static final AtomicLong GENERATIONS = new AtomicLong(new SecureRandom().nextLong() >>> 2);
 
     private final CachePolicy policy;
-    private final KeyRule rule;
+    private final CacheKeyRule rule;
     private final MemoryTier entries;
     /** Keyed by hash, because clients control the key length. Colliding keys are briefly treated alike. */
     private final Cache<Long, Boolean> passing = Caffeine.newBuilder()
@@ -75,7 +75,7 @@ final class CacheStore {
         this.policy = policy;
         this.peering = peering;
         this.fingerprint = fingerprint(policy);
-        this.rule = new KeyRule(policy);
+        this.rule = new CacheKeyRule(policy);
         this.current = current;
         entries = new MemoryTier(policy.memoryBytes(), stats);
     }
@@ -159,7 +159,7 @@ final class CacheStore {
         return policy;
     }
 
-    KeyRule rule() {
+    CacheKeyRule rule() {
         return rule;
     }
 

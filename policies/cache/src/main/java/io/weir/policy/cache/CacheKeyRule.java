@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Computes the cache keys of one policy. Thread-safe. */
-final class KeyRule {
+final class CacheKeyRule {
     private static final FieldName[] OVERRIDES = {
         FieldName.loose("x-http-method-override"),
         FieldName.loose("x-http-method"),
@@ -45,7 +45,7 @@ final class KeyRule {
     private final boolean consumer;
     private final boolean authenticated;
 
-    KeyRule(CachePolicy policy) {
+    CacheKeyRule(CachePolicy policy) {
         authenticated = policy.authenticated();
         query = policy.query();
         headers = policy.headers().stream().map(FieldName::of).toList();
