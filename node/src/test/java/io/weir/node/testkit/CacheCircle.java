@@ -4,7 +4,7 @@ import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.state.PeerPlan;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.cache.CacheStores;
-import io.weir.policy.cache.PeerDoor;
+import io.weir.policy.cache.PeerCacheServer;
 import io.weir.protocol.hash.Rendezvous;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ public final class CacheCircle implements AutoCloseable {
             this.name = name;
             this.token = "token-of-" + name;
             gateway = TestGateway.start(ports -> FakePorts.caching(ports, caches), document);
-            door = gateway.openDoor(new PeerDoor(caches), tls);
+            door = gateway.openDoor(new PeerCacheServer(caches), tls);
             caches.share(this);
         }
 

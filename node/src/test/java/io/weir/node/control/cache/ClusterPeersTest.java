@@ -12,7 +12,7 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.cache.CacheStores;
-import io.weir.policy.cache.PeerDoor;
+import io.weir.policy.cache.PeerCacheServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ClusterPeersTest {
             purges = ClusterPurges.start(system, caches);
             peers = ClusterPeers.start(system, caches);
             gateway = TestGateway.start(ports -> FakePorts.caching(ports, caches), document);
-            int port = gateway.openDoor(new PeerDoor(caches), null).getPort();
+            int port = gateway.openDoor(new PeerCacheServer(caches), null).getPort();
             peers.open(port, gateway.statuses(), host -> Optional.empty());
             caches.share(peers);
         }

@@ -183,7 +183,7 @@ public final class CacheStores implements Caches {
 
     @Override
     public Optional<Filter> peerServer() {
-        return Optional.of(new PeerDoor(this));
+        return Optional.of(new PeerCacheServer(this));
     }
 
     CachePeers peering() {

@@ -173,7 +173,7 @@ final class PeerSimulationTest {
         private final CacheStores caches = new CacheStores(() -> schedule.now);
         private final CacheFilter filter = new CacheFilter(
                 POLICY, caches, new RouteKey(ROUTE.name(), List.of(), List.of(), false), SameResource.NONE);
-        private final PeerDoor door = new PeerDoor(caches);
+        private final PeerCacheServer door = new PeerCacheServer(caches);
         private int floor;
         private int open;
         private boolean dead;

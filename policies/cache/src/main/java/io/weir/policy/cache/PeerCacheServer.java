@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * fetch a key that this node owns, this node immediately pulls the response from it. Never forwards to a backend.
  * Thread-safe.
  */
-public final class PeerDoor implements Filter {
+public final class PeerCacheServer implements Filter {
     private static final Problem NOT_A_PEER = Problem.of(403, "not-a-peer", "Not a node of this cluster");
     private static final Problem LEAVING = Problem.of(503, "leaving", "This node is leaving the cluster");
     private static final int MAX_WAITS = 3;
@@ -27,7 +27,7 @@ public final class PeerDoor implements Filter {
 
     private final CacheStores stores;
 
-    public PeerDoor(CacheStores stores) {
+    public PeerCacheServer(CacheStores stores) {
         this.stores = stores;
     }
 
