@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.cache.PeerWords.PeerCacheRequest;
+import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.ByteRanges;
 import io.weir.policy.cache.decide.CacheControl;

@@ -7,7 +7,7 @@ import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.support.HeapRoom;
 import io.weir.policy.cache.CacheStores.Authorities;
 import io.weir.policy.cache.CacheStores.CachePeers;
-import io.weir.policy.cache.PeerWords.PeerCacheRequest;
+import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.hash.Sha256;

@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook.CachePeer;
-import io.weir.policy.cache.PeerWords.PeerCacheRequest;
+import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -36,9 +36,9 @@ public final class PeerCacheServer implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
-        String text = head.field(PeerWords.ASK);
-        if (PeerWords.ALIVE.equals(text) && isPeer(head)) {
-            return replyStatus(exchange, PeerWords.ALIVE);
+        String text = head.field(PeerCacheProtocol.ASK);
+        if (PeerCacheProtocol.ALIVE.equals(text) && isPeer(head)) {
+            return replyStatus(exchange, PeerCacheProtocol.ALIVE);
         }
         PeerCacheRequest ask = text == null ? null : PeerCacheRequest.parse(text);
         if (ask == null || head.method() != Method.GET || exchange.body().length() != 0 || !isPeer(head)) {
@@ -47,7 +47,7 @@ public final class PeerCacheServer implements Filter {
         }
         CacheStore store = stores.named(ask.policy(), ask.print());
         if (store == null || !store.isCurrent()) {
-            return replyStatus(exchange, PeerWords.ALONE);
+            return replyStatus(exchange, PeerCacheProtocol.ALONE);
         }
         return lookup(exchange, new PeerLookup(store, ask, CacheRequest.byPeer(head, ask)), 0);
     }
@@ -65,7 +65,7 @@ public final class PeerCacheServer implements Filter {
 
     private boolean isPeer(RequestHead head) {
         String expected = stores.peering().token();
-        String shown = head.field(PeerWords.PEER);
+        String shown = head.field(PeerCacheProtocol.PEER);
         return !expected.isEmpty()
                 && shown != null
                 && MessageDigest.isEqual(
@@ -85,7 +85,7 @@ public final class PeerCacheServer implements Filter {
             }
         }
         if (store.isPassing(question.asked.coalescingKey())) {
-            return replyStatus(exchange, PeerWords.PASS);
+            return replyStatus(exchange, PeerCacheProtocol.PASS);
         }
         return question.ask.kind() == PeerCacheRequest.Kind.PULL
                 ? join(exchange, question, store.flight(store.flightKey(question.asked, exchange.head())), waits)
@@ -107,10 +107,10 @@ public final class PeerCacheServer implements Filter {
         CachePeer peer = store.peering().peer(question.ask.from());
         if (peer == null) {
             store.complete(own);
-            return replyStatus(exchange, PeerWords.ALONE);
+            return replyStatus(exchange, PeerCacheProtocol.ALONE);
         }
         pull(exchange, question, own, stale, peer);
-        return replyStatus(exchange, PeerWords.FILL);
+        return replyStatus(exchange, PeerCacheProtocol.FILL);
     }
 
     /** Copies the response that the peer is about to fetch into this node's cache. */
@@ -118,10 +118,10 @@ public final class PeerCacheServer implements Filter {
             FilterContext exchange, PeerLookup question, PendingFetch own, @Nullable Stored stale, CachePeer peer) {
         CacheStore store = question.store;
         CacheRequest asked = question.asked;
-        RequestHead selecting = PeerWords.copy(exchange.head(), asked);
+        RequestHead selecting = PeerCacheProtocol.copy(exchange.head(), asked);
         PeerCacheRequest ask = store.peerRequest(
                 PeerCacheRequest.Kind.PULL, store.peering().circle().self(), question.ask.flight(), asked);
-        byte[] request = PeerWords.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
+        byte[] request = PeerCacheProtocol.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
         Pulled pulled = new Pulled(store, asked, own);
         new Transfer(store, exchange, peer, asked, selecting, own, stale, false, pulled).begin(request);
     }
@@ -140,7 +140,7 @@ public final class PeerCacheServer implements Filter {
 
         @Override
         public void nothing(String word) {
-            if (word.equals(PeerWords.PASS)) {
+            if (word.equals(PeerCacheProtocol.PASS)) {
                 store.pass(asked.coalescingKey());
             }
             store.complete(flight);
@@ -155,7 +155,7 @@ public final class PeerCacheServer implements Filter {
     private Outcome join(FilterContext exchange, PeerLookup question, @Nullable PendingFetch flight, int waits) {
         boolean pulls = question.ask.kind() == PeerCacheRequest.Kind.PULL;
         if (flight == null || cannotJoin(question.ask, flight) || waits == (pulls ? MAX_PULL_WAITS : MAX_WAITS)) {
-            return replyStatus(exchange, PeerWords.ALONE);
+            return replyStatus(exchange, PeerCacheProtocol.ALONE);
         }
         if (flight.isBeingFetched()) {
             exchange.response().sendProcessing();
@@ -192,13 +192,13 @@ public final class PeerCacheServer implements Filter {
             return Outcome.CONTINUE;
         }
         store.stats.peerServed.increment();
-        addPeerHeaders(exchange, PeerWords.HIT, store.precedingPurges(stored), stored);
+        addPeerHeaders(exchange, PeerCacheProtocol.HIT, store.precedingPurges(stored), stored);
         return Outcome.ANSWERED;
     }
 
     private static Outcome serve(FilterContext exchange, CacheStore store, ArrivingResponse arriving) {
         store.stats.peerServed.increment();
-        addPeerHeaders(exchange, PeerWords.LIVE, store.precedingPurges(arriving.entry()), arriving.entry());
+        addPeerHeaders(exchange, PeerCacheProtocol.LIVE, store.precedingPurges(arriving.entry()), arriving.entry());
         exchange.response().serve(arriving.forPeer());
         return Outcome.ANSWERED;
     }

@@ -4,7 +4,7 @@ import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.CachePeer;
-import io.weir.policy.cache.PeerWords.PeerCacheRequest;
+import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;
@@ -58,7 +58,7 @@ final class PeerFetch implements Transfer.TransferListener {
         this.circle = circle;
         this.then = then;
         this.ranking = Rendezvous.cacheRanking(asked.coalescingKey(), circle.members());
-        this.selecting = PeerWords.copy(exchange.head(), asked);
+        this.selecting = PeerCacheProtocol.copy(exchange.head(), asked);
     }
 
     /** Returns false if this node owns the key or no peer is available. */
@@ -71,7 +71,7 @@ final class PeerFetch implements Transfer.TransferListener {
             PeerFetchCallback then) {
         PeerBook.Circle circle = store.peering().circle();
         RequestHead head = exchange.head();
-        if (!isShared(store, asked, circle) || PeerWords.isTooLarge(head)) {
+        if (!isShared(store, asked, circle) || PeerCacheProtocol.isTooLarge(head)) {
             return false;
         }
         return new PeerFetch(store, exchange, asked, flight, stale, circle, then).ask();
@@ -110,7 +110,7 @@ final class PeerFetch implements Transfer.TransferListener {
 
     private void ask(CachePeer peer) {
         PeerCacheRequest ask = store.peerRequest(PeerCacheRequest.Kind.ASK, circle.self(), flight.number(), asked);
-        byte[] question = PeerWords.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
+        byte[] question = PeerCacheProtocol.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
         new Transfer(store, exchange, peer, asked, selecting, flight, stale, true, this).begin(question);
     }
 
@@ -129,17 +129,17 @@ final class PeerFetch implements Transfer.TransferListener {
     @Override
     public void renewed() {
         store.stats.peerHits.increment();
-        then.onServed(PeerWords.HIT);
+        then.onServed(PeerCacheProtocol.HIT);
     }
 
     @Override
     public void nothing(String word) {
         store.stats.peerMisses.increment();
         flight.awaitPeer("");
-        if (word.equals(PeerWords.PASS)) {
+        if (word.equals(PeerCacheProtocol.PASS)) {
             store.pass(asked.coalescingKey());
         }
-        then.fill(!word.equals(PeerWords.PASS));
+        then.fill(!word.equals(PeerCacheProtocol.PASS));
     }
 
     @Override

@@ -110,7 +110,7 @@ final class Transfer implements PeerAnswer {
             told.failed(); // not a peer
             return;
         }
-        boolean there = word.equals(PeerWords.HIT) || word.equals(PeerWords.LIVE);
+        boolean there = word.equals(PeerCacheProtocol.HIT) || word.equals(PeerCacheProtocol.LIVE);
         if (!there) {
             return;
         }
@@ -191,7 +191,7 @@ final class Transfer implements PeerAnswer {
     public boolean onSilence() {
         if (!over && !doubted) {
             doubted = true;
-            exchange.background().askPeer(peer, PeerWords.alive(peer), PROBE_TIMEOUT, new LivenessProbe());
+            exchange.background().askPeer(peer, PeerCacheProtocol.alive(peer), PROBE_TIMEOUT, new LivenessProbe());
         }
         return !over;
     }

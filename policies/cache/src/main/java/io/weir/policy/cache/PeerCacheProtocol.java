@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The peer cache protocol: a GET with the client's headers, so that the peer selects the right variant. */
-final class PeerWords {
+final class PeerCacheProtocol {
     /** In a request, the access token. In a reply, the status word and the purges that predate the entry. */
     static final FieldName PEER = FieldName.of("weir-peer");
 
@@ -60,7 +60,7 @@ final class PeerWords {
             "weir-peer",
             "weir-peer-ask");
 
-    private PeerWords() {}
+    private PeerCacheProtocol() {}
 
     /** Clients may send larger heads than peers accept. */
     static boolean isTooLarge(RequestHead head) {
