@@ -32,11 +32,11 @@ public final class CacheFilter implements Filter {
     private final CacheStores stores;
     private final CacheKeyRule rule;
     private final RouteKey route;
-    private final SameResource same;
+    private final ResourceAliases same;
 
     /** @param identity the identity headers sent to backends */
     public CacheFilter(
-            CachePolicy policy, CacheStores stores, RouteKey route, SameResource same, FieldName... identity) {
+            CachePolicy policy, CacheStores stores, RouteKey route, ResourceAliases same, FieldName... identity) {
         this.same = same;
         this.route = route;
         this.stores = stores;

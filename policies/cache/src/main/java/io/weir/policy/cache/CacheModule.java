@@ -43,8 +43,8 @@ public final class CacheModule implements PolicyModule {
                         : Optional.empty());
     }
 
-    private static SameResource sameResource(RouteRules route) {
-        return route.api().map(SameResource::of).orElse(SameResource.NONE);
+    private static ResourceAliases sameResource(RouteRules route) {
+        return route.api().map(ResourceAliases::of).orElse(ResourceAliases.NONE);
     }
 
     @Override

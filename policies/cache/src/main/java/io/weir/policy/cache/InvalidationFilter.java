@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Lets a route without a cache invalidate entries that other routes store for the same URLs. */
 public final class InvalidationFilter implements Filter {
     private final CacheStores stores;
-    private final SameResource same;
+    private final ResourceAliases same;
 
-    public InvalidationFilter(CacheStores stores, SameResource same) {
+    public InvalidationFilter(CacheStores stores, ResourceAliases same) {
         this.stores = stores;
         this.same = same;
     }
@@ -31,12 +31,12 @@ public final class InvalidationFilter implements Filter {
     /** After a successful unsafe request, invalidates its URL and those named in the response (RFC 9111 §4.4). */
     static final class Invalidation implements AnswerWatch {
         private final CacheStores stores;
-        private final SameResource same;
+        private final ResourceAliases same;
         private final boolean secure;
         private final String authority;
         private final String target;
 
-        private Invalidation(CacheStores stores, SameResource same, FilterContext exchange) {
+        private Invalidation(CacheStores stores, ResourceAliases same, FilterContext exchange) {
             this.stores = stores;
             this.same = same;
             RequestHead head = exchange.head();
@@ -47,7 +47,7 @@ public final class InvalidationFilter implements Filter {
         }
 
         /** Observes the response if the method is unsafe. */
-        static void watch(CacheStores stores, SameResource same, FilterContext exchange) {
+        static void watch(CacheStores stores, ResourceAliases same, FilterContext exchange) {
             if (isUnsafe(exchange.head().method())) {
                 exchange.response().watch(new Invalidation(stores, same, exchange));
             }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /** Maps a resource to its URLs in all versions of an API, so that a change invalidates all of them. Immutable. */
-public final class SameResource {
+public final class ResourceAliases {
     /** For unversioned routes. */
-    public static final SameResource NONE = new SameResource("", List.of());
+    public static final ResourceAliases NONE = new ResourceAliases("", List.of());
 
     private record Version(String prefix, String name, boolean isDefault, VersionPaths paths) {}
 
@@ -20,12 +20,12 @@ public final class SameResource {
 
     private final List<Version> versions;
 
-    private SameResource(String parameter, List<Version> versions) {
+    private ResourceAliases(String parameter, List<Version> versions) {
         this.parameter = parameter;
         this.versions = versions;
     }
 
-    public static SameResource of(Api api) {
+    public static ResourceAliases of(Api api) {
         String path = api.path();
         String begin = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
         boolean inPath = api.versioning().by() == Api.By.PATH;
@@ -42,7 +42,7 @@ public final class SameResource {
                 versions.add(new Version(begin, version.name(), version.isDefault(), paths));
             }
         }
-        return new SameResource(
+        return new ResourceAliases(
                 api.versioning().by() == Api.By.QUERY ? api.versioning().name() : "", List.copyOf(versions));
     }
 
