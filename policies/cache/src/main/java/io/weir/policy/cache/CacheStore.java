@@ -245,7 +245,7 @@ final class CacheStore {
 
     /** Whether an unsafe method on any node recently changed the URL, so that peer copies may be stale. */
     boolean wasInvalidated(String primary) {
-        return changed.getIfPresent(Slot.hash(primary)) != null;
+        return changed.getIfPresent(CacheSlot.hash(primary)) != null;
     }
 
     /** Returns false if the response was purged or invalidated during the fetch. */
@@ -282,7 +282,7 @@ final class CacheStore {
         }
         stored.release();
         authorities.add(entry.place().authority());
-        passing.invalidate(Slot.hash(asked.coalescingKey()));
+        passing.invalidate(CacheSlot.hash(asked.coalescingKey()));
         PendingFetch waiting = flights.get(flightKey(asked, head));
         if (waiting != null) {
             waiting.wake(); // requests that gave up on an earlier fetch
@@ -355,7 +355,7 @@ final class CacheStore {
     /** Drops all responses and pending fetches of a URL (RFC 9111 §4.4). */
     void invalidate(String primary) {
         invalidations.incrementAndGet();
-        changed.put(Slot.hash(primary), true);
+        changed.put(CacheSlot.hash(primary), true);
         String prefix = primary + '\n';
         flights.forEach((key, flight) -> {
             if (key.startsWith(prefix)) {
@@ -445,11 +445,11 @@ final class CacheStore {
 
     /** Whether the key was recently uncacheable, which disables coalescing for a while (hit-for-pass). */
     boolean isPassing(String key) {
-        return passing.getIfPresent(Slot.hash(key)) != null;
+        return passing.getIfPresent(CacheSlot.hash(key)) != null;
     }
 
     void pass(String key) {
-        passing.put(Slot.hash(key), true);
+        passing.put(CacheSlot.hash(key), true);
     }
 
     /** The number of pending fetches. */

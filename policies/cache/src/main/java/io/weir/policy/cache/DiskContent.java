@@ -94,8 +94,8 @@ final class DiskContent {
     private void found(int kind, byte[] meta, long place) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(meta));
         switch (kind) {
-            case ANSWER, SIGNPOST -> index.put(Slot.hash(in.readUTF()), place);
-            case DROPPED -> index.remove(Slot.hash(in.readUTF()));
+            case ANSWER, SIGNPOST -> index.put(CacheSlot.hash(in.readUTF()), place);
+            case DROPPED -> index.remove(CacheSlot.hash(in.readUTF()));
             case PURGE -> before.add(new Marker(place, new Purge(Purge.Kind.valueOf(in.readUTF()), in.readUTF())));
             default -> throw new IOException("a record of the unknown kind " + kind);
         }
@@ -164,7 +164,7 @@ final class DiskContent {
 
     private void append(String key, int kind, byte[] meta, ByteBuffer... body) throws IOException {
         long oldest = log.oldestPlace();
-        index.put(Slot.hash(key), log.append(kind, meta, body));
+        index.put(CacheSlot.hash(key), log.append(kind, meta, body));
         if (index.count() > MAX_ENTRIES) {
             log.dropOldest();
         }
@@ -174,7 +174,7 @@ final class DiskContent {
     }
 
     void drop(String key) throws IOException {
-        if (index.remove(Slot.hash(key))) {
+        if (index.remove(CacheSlot.hash(key))) {
             log.append(DROPPED, meta(key));
         }
     }
@@ -194,13 +194,13 @@ final class DiskContent {
     }
 
     DiskRead read(String key, long nowMillis) throws IOException {
-        long place = index.get(Slot.hash(key));
+        long place = index.get(CacheSlot.hash(key));
         if (place == DiskIndex.NONE) {
             return DiskRead.NOTHING;
         }
         DiskLog.Found found = log.read(place);
         if (found == null) {
-            index.remove(Slot.hash(key));
+            index.remove(CacheSlot.hash(key));
             return log.has(place) ? DiskRead.SPOILT : DiskRead.NOTHING;
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(found.meta()));

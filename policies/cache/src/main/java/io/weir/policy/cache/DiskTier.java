@@ -109,7 +109,7 @@ final class DiskTier {
     /** Whether the key may be on disk. Safe on an event loop. */
     boolean mayHave(String key) {
         DiskContent known = writer.ready();
-        long hash = Slot.hash(key);
+        long hash = CacheSlot.hash(key);
         return known != null && known.has(hash) && !pending.containsKey(hash);
     }
 
@@ -140,7 +140,7 @@ final class DiskTier {
             DiskContent.DiskRead answer = known.read(key, System.currentTimeMillis());
             corrupt.add(answer.corrupt() ? 1 : 0);
             CacheValue held = answer.held();
-            if (held instanceof Stored stored && purged.test(stored) || pending.containsKey(Slot.hash(key))) {
+            if (held instanceof Stored stored && purged.test(stored) || pending.containsKey(CacheSlot.hash(key))) {
                 return null;
             }
             found.add(held == null ? 0 : 1);
@@ -195,12 +195,12 @@ final class DiskTier {
 
     /** Queues a write of a URL's Vary index. */
     void write(String key, Variants variants) {
-        change(Slot.hash(key), to -> to.write(key, variants));
+        change(CacheSlot.hash(key), to -> to.write(key, variants));
     }
 
     /** Invalidates the entry. */
     void drop(String key) {
-        change(Slot.hash(key), to -> to.drop(key));
+        change(CacheSlot.hash(key), to -> to.drop(key));
     }
 
     /** Evicts the entry with this key hash. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A response in the memory tier: 40 bytes on the heap and an off-heap {@link EntryBytes} record. Kept minimal, because
  * there may be millions. Reference-counted by the store and by readers.
  */
-class MemoryEntry extends Slot implements StoredBody {
+class MemoryEntry extends CacheSlot implements StoredBody {
     private static final AtomicIntegerFieldUpdater<MemoryEntry> HOLDERS =
             AtomicIntegerFieldUpdater.newUpdater(MemoryEntry.class, "holders");
     /** This object, the table's node and slot, Caffeine's node and sketch (policies/cache/docs/design.md). */

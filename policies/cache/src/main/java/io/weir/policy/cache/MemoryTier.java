@@ -24,7 +24,7 @@ final class MemoryTier {
     private static final int AT_ONCE = 16;
 
     private final MemoryEntry.Memory memory;
-    private final Cache<Slot, Slot> slots;
+    private final Cache<CacheSlot, CacheSlot> slots;
     private final Decoded decoded;
     private final CacheStats stats;
 
@@ -34,13 +34,13 @@ final class MemoryTier {
         decoded = new Decoded(most);
         slots = Caffeine.newBuilder()
                 .maximumWeight(most - most / LEFT_FREE)
-                .weigher((Slot key, Slot slot) -> slot.weight())
+                .weigher((CacheSlot key, CacheSlot slot) -> slot.weight())
                 .executor(Runnable::run)
                 .removalListener(this::removed)
                 .build();
     }
 
-    private void removed(@Nullable Slot key, @Nullable Slot slot, RemovalCause cause) {
+    private void removed(@Nullable CacheSlot key, @Nullable CacheSlot slot, RemovalCause cause) {
         if (slot == null) {
             return;
         }
@@ -57,7 +57,7 @@ final class MemoryTier {
     /** Null if absent. */
     @Nullable
     CacheValue find(String key) {
-        Slot slot = slots.getIfPresent(new Slot(Slot.hash(key)));
+        CacheSlot slot = slots.getIfPresent(new CacheSlot(CacheSlot.hash(key)));
         if (slot instanceof VaryEntry signpost) {
             return signpost.key().equals(key) ? signpost.variants() : null;
         }
@@ -110,11 +110,11 @@ final class MemoryTier {
 
     /** Evicts the coldest entries when free memory is too fragmented. */
     private boolean makeRoom() {
-        List<Slot> coldest = slots.policy()
+        List<CacheSlot> coldest = slots.policy()
                 .eviction()
                 .map(eviction -> List.copyOf(eviction.coldest(AT_ONCE).values()))
                 .orElse(List.of());
-        for (Slot slot : coldest) {
+        for (CacheSlot slot : coldest) {
             if (slots.asMap().remove(slot, slot)) {
                 stats.evicted.increment();
             }
@@ -125,7 +125,7 @@ final class MemoryTier {
     /** Updates the Vary index of a URL. */
     Variants updateVariants(String key, Function<@Nullable Variants, Variants> change) {
         VaryEntry[] result = new VaryEntry[1];
-        slots.asMap().compute(new Slot(Slot.hash(key)), (any, before) -> {
+        slots.asMap().compute(new CacheSlot(CacheSlot.hash(key)), (any, before) -> {
             VaryEntry known =
                     before instanceof VaryEntry signpost && signpost.key().equals(key) ? signpost : null;
             Variants now = change.apply(known == null ? null : known.variants());
@@ -149,12 +149,12 @@ final class MemoryTier {
 
     /** Returns false if the key was absent. */
     boolean remove(String key) {
-        return remove(Slot.hash(key));
+        return remove(CacheSlot.hash(key));
     }
 
     /** Removes by key hash. */
     boolean remove(long hash) {
-        return slots.asMap().remove(new Slot(hash)) != null;
+        return slots.asMap().remove(new CacheSlot(hash)) != null;
     }
 
     /** Returns the number of entries removed. */
@@ -167,7 +167,7 @@ final class MemoryTier {
     /** Decodes every entry and removes the matching ones. Returns their number. */
     long removeIf(Predicate<Stored> meant) {
         long count = 0;
-        for (Slot slot : slots.asMap().values()) {
+        for (CacheSlot slot : slots.asMap().values()) {
             if (slot instanceof MemoryEntry entry) {
                 Stored stored = held(entry, MemoryEntry::decoded);
                 if (stored != null && meant.test(stored)) {
@@ -211,7 +211,7 @@ final class MemoryTier {
     }
 
     /** Stored under the key of a URL whose responses vary. */
-    private static final class VaryEntry extends Slot {
+    private static final class VaryEntry extends CacheSlot {
         private static final int OVERHEAD = 500;
 
         private final String key;

@@ -50,8 +50,8 @@ final class Variants implements CacheValue {
         }
         return names.isEmpty()
                 ? OptionalLong.empty()
-                : latest.computeIfAbsent(Slot.hash(discriminator), any -> new Latest())
-                        .add(Slot.hash(key));
+                : latest.computeIfAbsent(CacheSlot.hash(discriminator), any -> new Latest())
+                        .add(CacheSlot.hash(key));
     }
 
     /** A ring of key hashes. Keys can be as long as request heads and would outlive their responses here. */

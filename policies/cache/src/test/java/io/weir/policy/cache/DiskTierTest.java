@@ -210,7 +210,7 @@ final class DiskTierTest {
         DiskLog log = DiskLog.open(root, SIZE);
         DiskContent content =
                 DiskContent.open(log, DiskTier.alive(root, policy(SIZE)), System.currentTimeMillis() + ago * 1000);
-        assertEquals(believed, content.has(Slot.hash(key(1))), reason);
+        assertEquals(believed, content.has(CacheSlot.hash(key(1))), reason);
         log.close();
     }
 

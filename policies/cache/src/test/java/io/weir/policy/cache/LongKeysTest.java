@@ -60,8 +60,8 @@ final class LongKeysTest {
             assertThat(variants.admit("", "k" + i)).isEmpty();
         }
         assertThat(variants.admit("", "k0")).as("it is there").isEmpty();
-        assertThat(variants.admit("", "new")).hasValue(Slot.hash("k0"));
-        assertThat(variants.admit("", "newer")).hasValue(Slot.hash("k1"));
+        assertThat(variants.admit("", "new")).hasValue(CacheSlot.hash("k0"));
+        assertThat(variants.admit("", "newer")).hasValue(CacheSlot.hash("k1"));
         assertThat(variants.admit("another", "k0")).isEmpty();
     }
 }

@@ -6,13 +6,13 @@ import java.util.concurrent.ThreadLocalRandom;
  * A memory tier entry that serves as its own key, identified by a key hash with a per-process seed. Colliding keys
  * displace each other, so lookups compare the full key.
  */
-class Slot {
+class CacheSlot {
     private static final long SEED = ThreadLocalRandom.current().nextLong();
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final long hash;
 
-    Slot(long hash) {
+    CacheSlot(long hash) {
         this.hash = hash;
     }
 
@@ -39,7 +39,7 @@ class Slot {
 
     @Override
     public final boolean equals(Object other) {
-        return other instanceof Slot slot && slot.hash == hash;
+        return other instanceof CacheSlot slot && slot.hash == hash;
     }
 
     @Override
