@@ -21,9 +21,11 @@ import java.util.function.Consumer;
  * @param variant their values in the originating request
  * @param lasting the body for this node's clients
  */
-record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, String variant, ResumableBody lasting) {
+record ArrivingResponse(
+        CachedResponse entry, GrowingBody body, List<FieldName> vary, String variant, ResumableBody lasting) {
     /** @param head the originating request */
-    static ArrivingResponse of(CacheStore store, CacheRequest asked, RequestHead head, Stored entry, GrowingBody body) {
+    static ArrivingResponse of(
+            CacheStore store, CacheRequest asked, RequestHead head, CachedResponse entry, GrowingBody body) {
         List<FieldName> vary = entry.head().vary().stream().map(FieldName::of).toList();
         ResumeFetch.ResumeTarget wanted =
                 new ResumeFetch.ResumeTarget(store, asked.unconditional(), entry, body.length());
@@ -167,7 +169,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
          * @param entry has the head that clients received
          * @param length the full body length
          */
-        record ResumeTarget(CacheStore store, CacheRequest asked, Stored entry, long length) {
+        record ResumeTarget(CacheStore store, CacheRequest asked, CachedResponse entry, long length) {
             /** Only a strong validator proves that the new body is the same. */
             boolean isProvable() {
                 return is(entry.head(), length);
@@ -196,7 +198,7 @@ record ArrivingResponse(Stored entry, GrowingBody body, List<FieldName> vary, St
         private Outcome look(int looks) {
             CacheStore store = wanted.store;
             CacheRequest asked = wanted.asked;
-            Stored stored = store.find(asked, exchange.head());
+            CachedResponse stored = store.find(asked, exchange.head());
             if (stored != null && wanted.is(stored.head(), stored.body().length())) {
                 return end(GrowingBody.copy(stored.body()));
             }

@@ -21,7 +21,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
     private final CacheStore store;
     private final CacheRequest asked;
     private final PendingFetch flight;
-    private final @Nullable Stored stale;
+    private final @Nullable CachedResponse stale;
     private final String why;
 
     private BackgroundFetch(
@@ -29,7 +29,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
             CacheStore store,
             CacheRequest asked,
             PendingFetch flight,
-            @Nullable Stored stale,
+            @Nullable CachedResponse stale,
             String why) {
         this.exchange = exchange;
         this.store = store;
@@ -46,7 +46,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
      * @param why the {@code Cache-Status} forward reason
      */
     static void begin(
-            CacheStore store, FilterContext exchange, CacheRequest asked, @Nullable Stored stale, String why) {
+            CacheStore store, FilterContext exchange, CacheRequest asked, @Nullable CachedResponse stale, String why) {
         CacheRequest whole = asked.unconditional();
         PendingFetch flight = store.flight(whole, exchange.head());
         if (store.flight(flight.key()) == null) {

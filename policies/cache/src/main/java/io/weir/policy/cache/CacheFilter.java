@@ -78,7 +78,7 @@ public final class CacheFilter implements Filter {
             FilterContext exchange, CacheRequest asked, String key, int loads, Optional<CacheValue> found) {
         boolean told = !asked.isDiscriminated() || !key.equals(asked.primary());
         return found.isPresent()
-                        && found.get() instanceof Stored stored
+                        && found.get() instanceof CachedResponse stored
                         && told
                         && asked.accepts(stored)
                         && !store.isPurged(stored)
@@ -88,11 +88,11 @@ public final class CacheFilter implements Filter {
 
     /** @param why the {@code Cache-Status} reason it waited for; empty if it has not waited */
     private Outcome decide(FilterContext exchange, CacheRequest asked, int waits, String why) {
-        Stored stored = store.find(asked, exchange.head());
+        CachedResponse stored = store.find(asked, exchange.head());
         return stored == null ? missing(exchange, asked, waits) : decide(exchange, asked, stored, waits, why);
     }
 
-    private Outcome decide(FilterContext exchange, CacheRequest asked, Stored stored, int waits, String why) {
+    private Outcome decide(FilterContext exchange, CacheRequest asked, CachedResponse stored, int waits, String why) {
         Reuse.Stored known = stored.at(System.nanoTime());
         return switch (Reuse.of(asked.control(), known)) {
             case FRESH -> serve(exchange, asked, stored, true, waits, why);
@@ -115,7 +115,7 @@ public final class CacheFilter implements Filter {
     }
 
     private Outcome serve(
-            FilterContext exchange, CacheRequest asked, Stored stored, boolean fresh, int waits, String why) {
+            FilterContext exchange, CacheRequest asked, CachedResponse stored, boolean fresh, int waits, String why) {
         if (!StoredAnswers.serve(exchange, asked, stored, fresh, why)) {
             return missing(exchange, asked, waits);
         }
@@ -131,7 +131,8 @@ public final class CacheFilter implements Filter {
     }
 
     /** Starts a fetch or joins a pending one. */
-    private Outcome fetch(FilterContext exchange, CacheRequest asked, @Nullable Stored stored, int waits, String why) {
+    private Outcome fetch(
+            FilterContext exchange, CacheRequest asked, @Nullable CachedResponse stored, int waits, String why) {
         if (rule.isOverridden(exchange.head())) {
             return pass(exchange, "bypass", "override");
         }
@@ -162,7 +163,7 @@ public final class CacheFilter implements Filter {
             }
             own = other == null && feeds ? own : null;
         }
-        Stored since = own == null ? null : storedMeanwhile(exchange, asked);
+        CachedResponse since = own == null ? null : storedMeanwhile(exchange, asked);
         if (own != null && since != null) {
             store.complete(own);
             return serve(exchange, asked, since, true, waits, "");
@@ -175,8 +176,8 @@ public final class CacheFilter implements Filter {
     }
 
     /** A usable entry that another loop stored between this lookup and the start of the fetch, or null. */
-    private @Nullable Stored storedMeanwhile(FilterContext exchange, CacheRequest asked) {
-        Stored stored = store.find(asked, exchange.head());
+    private @Nullable CachedResponse storedMeanwhile(FilterContext exchange, CacheRequest asked) {
+        CachedResponse stored = store.find(asked, exchange.head());
         boolean fresh = stored != null && Reuse.of(asked.control(), stored.at(System.nanoTime())) == Reuse.FRESH;
         return fresh ? stored : null;
     }
@@ -186,7 +187,7 @@ public final class CacheFilter implements Filter {
             FilterContext exchange,
             CacheRequest asked,
             @Nullable PendingFetch flight,
-            @Nullable Stored stored,
+            @Nullable CachedResponse stored,
             String why) {
         boolean asksAbout = stored != null && stored.head().hasValidator();
         PendingFetch own = asked.conditional() && !asksAbout ? null : flight;
@@ -217,7 +218,7 @@ public final class CacheFilter implements Filter {
     }
 
     /** A HEAD does not trigger a full fetch, but its response updates the stored entry. */
-    private Outcome head(FilterContext exchange, CacheRequest asked, @Nullable Stored stored, String why) {
+    private Outcome head(FilterContext exchange, CacheRequest asked, @Nullable CachedResponse stored, String why) {
         if (stored == null) {
             return pass(exchange, why, "");
         }
@@ -236,10 +237,15 @@ public final class CacheFilter implements Filter {
         private final FilterContext exchange;
         private final CacheRequest asked;
         private final PendingFetch flight;
-        private final @Nullable Stored stored;
+        private final @Nullable CachedResponse stored;
         private final String why;
 
-        Peers(FilterContext exchange, CacheRequest asked, PendingFetch flight, @Nullable Stored stored, String why) {
+        Peers(
+                FilterContext exchange,
+                CacheRequest asked,
+                PendingFetch flight,
+                @Nullable CachedResponse stored,
+                String why) {
             this.exchange = exchange;
             this.asked = asked;
             this.flight = flight;

@@ -159,7 +159,7 @@ record CacheRequest(
     }
 
     /** Whether a response stored under its key may serve it. */
-    boolean accepts(Stored found) {
+    boolean accepts(CachedResponse found) {
         return found.route().equals(route) && (!sharedOnly || Storability.isForAll(found.control()));
     }
 

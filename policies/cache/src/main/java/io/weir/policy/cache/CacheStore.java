@@ -138,7 +138,7 @@ final class CacheStore {
 
     /** Skipped after any concurrent invalidation, which might have covered this entry. */
     private boolean promote(String key, CacheValue held, long before) {
-        if (held instanceof Stored stored) {
+        if (held instanceof CachedResponse stored) {
             authorities.add(stored.place().authority());
             entries.putIfAbsent(key, stored);
         } else if (held instanceof Variants found) {
@@ -170,7 +170,7 @@ final class CacheStore {
 
     /** The stored response for the request, fresh or not. */
     @Nullable
-    Stored find(CacheRequest asked, RequestHead head) {
+    CachedResponse find(CacheRequest asked, RequestHead head) {
         String key = asked.primary();
         CacheValue held = entries.find(key);
         if (held instanceof Variants variants) {
@@ -179,7 +179,7 @@ final class CacheStore {
         } else if (asked.isDiscriminated()) {
             return null; // stored without a discriminator
         }
-        if (!(held instanceof Stored found) || !asked.accepts(found)) {
+        if (!(held instanceof CachedResponse found) || !asked.accepts(found)) {
             return null;
         }
         long last = purges.last();
@@ -196,7 +196,7 @@ final class CacheStore {
     }
 
     /** Whether it was purged since it was found. */
-    boolean isPurged(Stored entry) {
+    boolean isPurged(CachedResponse entry) {
         return purges.hits(entry, entry.checked());
     }
 
@@ -234,7 +234,7 @@ final class CacheStore {
     }
 
     /** The matching purges that predate this entry, to send to a peer; see {@link #hasUnseenPurge}. */
-    String precedingPurges(Stored entry) {
+    String precedingPurges(CachedResponse entry) {
         return purges.preceding(entry.place(), entry.checked());
     }
 
@@ -249,16 +249,16 @@ final class CacheStore {
     }
 
     /** Returns false if the response was purged or invalidated during the fetch. */
-    boolean put(CacheRequest asked, RequestHead head, Stored entry) {
+    boolean put(CacheRequest asked, RequestHead head, CachedResponse entry) {
         return put(asked, head, entry, false);
     }
 
     /** Stores a memory-only copy of an entry that another node owns. */
-    boolean putCopy(CacheRequest asked, RequestHead head, Stored entry) {
+    boolean putCopy(CacheRequest asked, RequestHead head, CachedResponse entry) {
         return put(asked, head, entry, true);
     }
 
-    private boolean put(CacheRequest asked, RequestHead head, Stored entry, boolean copy) {
+    private boolean put(CacheRequest asked, RequestHead head, CachedResponse entry, boolean copy) {
         if (isPurged(entry)) {
             return false;
         }
@@ -323,7 +323,7 @@ final class CacheStore {
     }
 
     /** Drops exactly this entry. */
-    void drop(Stored entry) {
+    void drop(CachedResponse entry) {
         stats.invalidated.increment();
         entries.remove(entry);
         dropOnDisk(entry.key());
@@ -516,7 +516,7 @@ final class CacheStore {
         return found;
     }
 
-    private Caches.Found found(Stored entry) {
+    private Caches.Found found(CachedResponse entry) {
         long age = entry.age(System.nanoTime());
         return new Caches.Found(
                 policy.name(),

@@ -1,4 +1,4 @@
 package io.weir.policy.cache;
 
 /** The value under a cache key: a response or a Vary index. */
-sealed interface CacheValue permits Stored, Variants {}
+sealed interface CacheValue permits CachedResponse, Variants {}

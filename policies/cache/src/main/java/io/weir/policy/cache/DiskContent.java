@@ -122,7 +122,7 @@ final class DiskContent {
         return bytes.toByteArray();
     }
 
-    void write(String key, Stored stored, int checked) throws IOException {
+    void write(String key, CachedResponse stored, int checked) throws IOException {
         String tags = String.join(" ", stored.place().tags());
         if (tags.length() > MAX_TAGS_LENGTH) {
             drop(key);
@@ -220,7 +220,7 @@ final class DiskContent {
         return new Variants(generation, List.of(names));
     }
 
-    private @Nullable Stored stored(DataInputStream in, String key, byte[] bytes, long place, long nowMillis)
+    private @Nullable CachedResponse stored(DataInputStream in, String key, byte[] bytes, long place, long nowMillis)
             throws IOException {
         String route = in.readUTF();
         int checked = in.readInt();
@@ -238,7 +238,7 @@ final class DiskContent {
         byte[] head = Arrays.copyOf(bytes, headLength);
         StoredBody body = StoredBody.of(ByteBuffer.wrap(bytes, headLength, bytes.length - headLength));
         long arrived = System.nanoTime() - Math.max(0, ago) * 1_000_000;
-        return new Stored(
+        return new CachedResponse(
                 null,
                 body,
                 key,

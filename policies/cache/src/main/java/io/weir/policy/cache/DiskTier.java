@@ -38,7 +38,7 @@ final class DiskTier {
     private final String name;
     private final long mostBytes;
     private final long mostPending;
-    private final Predicate<Stored> purged;
+    private final Predicate<CachedResponse> purged;
     private final DiskWriter writer;
     private final ThreadPoolExecutor readers;
     /** Keys with pending writes, whose disk content is out of date. */
@@ -62,7 +62,12 @@ final class DiskTier {
      * @param folder this policy's directory
      * @param purged tests whether a response has been purged
      */
-    DiskTier(CachePolicy policy, CachePolicy.Disk disk, Path folder, PurgeSyncState trust, Predicate<Stored> purged) {
+    DiskTier(
+            CachePolicy policy,
+            CachePolicy.Disk disk,
+            Path folder,
+            PurgeSyncState trust,
+            Predicate<CachedResponse> purged) {
         this.name = policy.name();
         this.mostBytes = disk.sizeBytes();
         this.mostPending = policy.memoryBytes() / PART_OF_ALL;
@@ -140,7 +145,8 @@ final class DiskTier {
             DiskContent.DiskRead answer = known.read(key, System.currentTimeMillis());
             corrupt.add(answer.corrupt() ? 1 : 0);
             CacheValue held = answer.held();
-            if (held instanceof Stored stored && purged.test(stored) || pending.containsKey(CacheSlot.hash(key))) {
+            if (held instanceof CachedResponse stored && purged.test(stored)
+                    || pending.containsKey(CacheSlot.hash(key))) {
                 return null;
             }
             found.add(held == null ? 0 : 1);
@@ -176,7 +182,7 @@ final class DiskTier {
         writer.submit(new DiskWriter.Work() {
             @Override
             public void run(DiskContent to) throws IOException {
-                Stored stored = entry.decoded();
+                CachedResponse stored = entry.decoded();
                 if (purged.test(stored)) {
                     to.drop(key);
                 } else {

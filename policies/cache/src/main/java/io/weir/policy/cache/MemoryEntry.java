@@ -77,7 +77,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
     }
 
     /** Decodes the record. The entry must be retained. */
-    Stored decoded() {
+    CachedResponse decoded() {
         return EntryBytes.read(this, memory.routes());
     }
 
@@ -126,7 +126,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
     record Memory(Slabs slabs, RouteIds routes) {}
 
     /** Null if memory is full or the response cannot be encoded. */
-    static @Nullable MemoryEntry of(Memory memory, String key, Stored stored) {
+    static @Nullable MemoryEntry of(Memory memory, String key, CachedResponse stored) {
         EntryBytes record = EntryBytes.of(key, stored, memory.routes());
         if (record == null) {
             return null;
@@ -181,12 +181,12 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         private static final int FIXED = 30;
         private static final long NANOS = 1_000_000_000L;
 
-        private final Stored stored;
+        private final CachedResponse stored;
         private final int route;
         private final byte[] key;
         private final byte[] tags;
 
-        private EntryBytes(Stored stored, int route, byte[] key, byte[] tags) {
+        private EntryBytes(CachedResponse stored, int route, byte[] key, byte[] tags) {
             this.stored = stored;
             this.route = route;
             this.key = key;
@@ -194,7 +194,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         }
 
         /** Null if a string is too long or the entry would not survive a round trip. */
-        static @Nullable EntryBytes of(String key, Stored stored, RouteIds routes) {
+        static @Nullable EntryBytes of(String key, CachedResponse stored, RouteIds routes) {
             byte[] keyBytes = key.getBytes(StandardCharsets.ISO_8859_1);
             byte[] tags = String.join(" ", stored.place().tags()).getBytes(StandardCharsets.ISO_8859_1);
             int route = routes.number(stored.route());
@@ -203,7 +203,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         }
 
         /** Directives can remove the very headers that control caching. */
-        private static boolean isReadable(Stored stored) {
+        private static boolean isReadable(CachedResponse stored) {
             StoredHead head = stored.head();
             if (head.control().noCacheFields().isEmpty()
                     && head.control().privateFields().isEmpty()) {
@@ -239,7 +239,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
             to.put(at + FIXED + key.length + tags.length, head);
         }
 
-        static Stored read(MemoryEntry entry, RouteIds routes) {
+        static CachedResponse read(MemoryEntry entry, RouteIds routes) {
             ByteBuffer from = entry.slab();
             int at = entry.at();
             int keyLength = from.getShort(at + KEY) & MAX_TEXT;
@@ -248,7 +248,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
             String tags = text(from, at + FIXED + keyLength, tagsLength);
             byte[] head = new byte[from.getInt(at + HEAD)];
             from.get(at + FIXED + keyLength + tagsLength, head);
-            return new Stored(
+            return new CachedResponse(
                     entry,
                     entry.body(),
                     key,

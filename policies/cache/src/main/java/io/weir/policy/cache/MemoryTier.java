@@ -64,7 +64,7 @@ final class MemoryTier {
         if (!(slot instanceof MemoryEntry entry)) {
             return null;
         }
-        Stored known = decoded.find(entry);
+        CachedResponse known = decoded.find(entry);
         if (known == null) {
             known = held(entry, any -> EntryBytes.isAt(entry.slab(), entry.at(), key) ? entry.decoded() : null);
             decoded.keep(known);
@@ -85,7 +85,7 @@ final class MemoryTier {
 
     /** Stores a copy. The entry is returned retained, since it may be evicted at once; null if memory is full. */
     @Nullable
-    MemoryEntry put(String key, Stored stored) {
+    MemoryEntry put(String key, CachedResponse stored) {
         MemoryEntry entry = entry(key, stored);
         if (entry != null && entry.retain()) {
             slots.put(entry, entry);
@@ -93,14 +93,14 @@ final class MemoryTier {
         return entry;
     }
 
-    void putIfAbsent(String key, Stored stored) {
+    void putIfAbsent(String key, CachedResponse stored) {
         MemoryEntry entry = entry(key, stored);
         if (entry != null && slots.asMap().putIfAbsent(entry, entry) != null) {
             entry.removed();
         }
     }
 
-    private @Nullable MemoryEntry entry(String key, Stored stored) {
+    private @Nullable MemoryEntry entry(String key, CachedResponse stored) {
         MemoryEntry entry = MemoryEntry.of(memory, key, stored);
         for (int round = 0; entry == null && round < ROUNDS && makeRoom(); round++) {
             entry = MemoryEntry.of(memory, key, stored);
@@ -137,7 +137,7 @@ final class MemoryTier {
 
     /** Removes exactly this response, not a replacement. */
     @SuppressWarnings("ReferenceEquality")
-    void remove(Stored stored) {
+    void remove(CachedResponse stored) {
         MemoryEntry entry = stored.entry();
         if (entry == null && !stored.key().isEmpty()) {
             remove(stored.key());
@@ -165,11 +165,11 @@ final class MemoryTier {
     }
 
     /** Decodes every entry and removes the matching ones. Returns their number. */
-    long removeIf(Predicate<Stored> meant) {
+    long removeIf(Predicate<CachedResponse> meant) {
         long count = 0;
         for (CacheSlot slot : slots.asMap().values()) {
             if (slot instanceof MemoryEntry entry) {
-                Stored stored = held(entry, MemoryEntry::decoded);
+                CachedResponse stored = held(entry, MemoryEntry::decoded);
                 if (stored != null && meant.test(stored)) {
                     remove(stored);
                     count++;
@@ -179,7 +179,7 @@ final class MemoryTier {
         return count;
     }
 
-    void forEach(Consumer<Stored> action) {
+    void forEach(Consumer<CachedResponse> action) {
         removeIf(stored -> {
             action.accept(stored);
             return false;
@@ -246,12 +246,12 @@ final class MemoryTier {
         /** Larger entries are decoded on each lookup, because clients and backends control key and head sizes. */
         private static final int MAX_SIZE = 4 << 10;
 
-        private final @Nullable Stored[] places;
+        private final @Nullable CachedResponse[] places;
 
         /** @param memory the cache capacity, of which this uses a small fraction */
         Decoded(long memory) {
             long wanted = Math.max(MIN, Math.min(MAX, memory / PER_PLACE));
-            places = new Stored[(int) Long.highestOneBit(wanted)];
+            places = new CachedResponse[(int) Long.highestOneBit(wanted)];
         }
 
         private int place(MemoryEntry entry) {
@@ -261,19 +261,19 @@ final class MemoryTier {
         /** Null unless exactly this entry is cached. */
         @SuppressWarnings("ReferenceEquality")
         @Nullable
-        Stored find(MemoryEntry entry) {
-            Stored known = places[place(entry)];
+        CachedResponse find(MemoryEntry entry) {
+            CachedResponse known = places[place(entry)];
             return known != null && known.entry() == entry ? known : null;
         }
 
-        void keep(@Nullable Stored stored) {
+        void keep(@Nullable CachedResponse stored) {
             MemoryEntry entry = stored == null || isLarge(stored) ? null : stored.entry();
             if (entry != null) {
                 places[place(entry)] = stored;
             }
         }
 
-        private static boolean isLarge(Stored stored) {
+        private static boolean isLarge(CachedResponse stored) {
             return stored.key().length() + stored.headBytes().length > MAX_SIZE;
         }
     }

@@ -74,7 +74,7 @@ public final class PeerCacheServer implements Filter {
 
     private Outcome reply(FilterContext exchange, PeerLookup question, int waits) {
         CacheStore store = question.store;
-        Stored stored = store.find(question.asked, exchange.head());
+        CachedResponse stored = store.find(question.asked, exchange.head());
         if (stored != null) {
             Reuse reuse = Reuse.of(question.asked.control(), stored.at(System.nanoTime()));
             if (reuse == Reuse.FRESH || reuse == Reuse.STALE) {
@@ -92,7 +92,8 @@ public final class PeerCacheServer implements Filter {
                 : joinOrGrant(exchange, question, stored, waits);
     }
 
-    private Outcome joinOrGrant(FilterContext exchange, PeerLookup question, @Nullable Stored stale, int waits) {
+    private Outcome joinOrGrant(
+            FilterContext exchange, PeerLookup question, @Nullable CachedResponse stale, int waits) {
         CacheStore store = question.store;
         PendingFetch own = store.flight(question.asked, exchange.head());
         boolean leaving = stores.isLeaving();
@@ -115,7 +116,11 @@ public final class PeerCacheServer implements Filter {
 
     /** Copies the response that the peer is about to fetch into this node's cache. */
     private static void pull(
-            FilterContext exchange, PeerLookup question, PendingFetch own, @Nullable Stored stale, CachePeer peer) {
+            FilterContext exchange,
+            PeerLookup question,
+            PendingFetch own,
+            @Nullable CachedResponse stale,
+            CachePeer peer) {
         CacheStore store = question.store;
         CacheRequest asked = question.asked;
         RequestHead selecting = PeerCacheProtocol.copy(exchange.head(), asked);
@@ -186,7 +191,7 @@ public final class PeerCacheServer implements Filter {
     }
 
     /** Returns {@link Outcome#CONTINUE} if the entry was removed concurrently. */
-    private Outcome serve(FilterContext exchange, PeerLookup question, Stored stored) {
+    private Outcome serve(FilterContext exchange, PeerLookup question, CachedResponse stored) {
         CacheStore store = question.store;
         if (!StoredAnswers.send(exchange, question.asked, stored)) {
             return Outcome.CONTINUE;
@@ -203,7 +208,7 @@ public final class PeerCacheServer implements Filter {
         return Outcome.ANSWERED;
     }
 
-    private static void addPeerHeaders(FilterContext exchange, String word, String outlived, Stored stored) {
+    private static void addPeerHeaders(FilterContext exchange, String word, String outlived, CachedResponse stored) {
         exchange.response().addHeader("weir-peer", word + " " + outlived);
         exchange.response().addHeader("age", Long.toString(stored.age(System.nanoTime())));
     }

@@ -21,7 +21,7 @@ final class PeerFetch implements Transfer.TransferListener {
     private final FilterContext exchange;
     private final CacheRequest asked;
     private final PendingFetch flight;
-    private final @Nullable Stored stale;
+    private final @Nullable CachedResponse stale;
     private final PeerFetchCallback then;
     private final RequestHead selecting;
     private final PeerBook.Circle circle;
@@ -47,7 +47,7 @@ final class PeerFetch implements Transfer.TransferListener {
             FilterContext exchange,
             CacheRequest asked,
             PendingFetch flight,
-            @Nullable Stored stale,
+            @Nullable CachedResponse stale,
             PeerBook.Circle circle,
             PeerFetchCallback then) {
         this.store = store;
@@ -67,7 +67,7 @@ final class PeerFetch implements Transfer.TransferListener {
             FilterContext exchange,
             CacheRequest asked,
             PendingFetch flight,
-            @Nullable Stored stale,
+            @Nullable CachedResponse stale,
             PeerFetchCallback then) {
         PeerBook.Circle circle = store.peering().circle();
         RequestHead head = exchange.head();

@@ -47,7 +47,7 @@ final class PurgeLog {
     }
 
     /** Whether a purge after {@code checked} matches the entry. Also true if the log no longer reaches back that far. */
-    boolean hits(Stored entry, long checked) {
+    boolean hits(CachedResponse entry, long checked) {
         State now = state;
         long missing = now.last - checked;
         if (missing > now.latest.size()) {

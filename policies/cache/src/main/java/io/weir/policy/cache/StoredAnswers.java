@@ -33,7 +33,7 @@ final class StoredAnswers {
     private StoredAnswers() {}
 
     /** Adds the {@code Age} header and returns the remaining freshness. */
-    static long age(FilterContext exchange, Stored stored) {
+    static long age(FilterContext exchange, CachedResponse stored) {
         long age = stored.age(System.nanoTime());
         exchange.response().addHeader("Age", Long.toString(age));
         return stored.lifetime() - age;
@@ -44,7 +44,7 @@ final class StoredAnswers {
      *
      * @param why the forward reason of a coalesced request; empty if it did not wait
      */
-    static boolean serve(FilterContext exchange, CacheRequest asked, Stored stored, boolean fresh, String why) {
+    static boolean serve(FilterContext exchange, CacheRequest asked, CachedResponse stored, boolean fresh, String why) {
         if (!send(exchange, asked, stored)) {
             return false;
         }
@@ -54,7 +54,7 @@ final class StoredAnswers {
     }
 
     /** Returns false if the entry was removed concurrently, which cannot happen if the caller retains it. */
-    static boolean send(FilterContext exchange, CacheRequest asked, Stored stored) {
+    static boolean send(FilterContext exchange, CacheRequest asked, CachedResponse stored) {
         if (!stored.body().retain()) {
             return false;
         }
@@ -73,7 +73,7 @@ final class StoredAnswers {
         exchange.response().serve(arriving.forClient());
     }
 
-    private static void addCacheHeaders(FilterContext exchange, Stored entry, String why) {
+    private static void addCacheHeaders(FilterContext exchange, CachedResponse entry, String why) {
         long ttl = age(exchange, entry);
         if (why.isEmpty()) {
             CacheStatus.hit(exchange, ttl);
@@ -90,7 +90,7 @@ final class StoredAnswers {
         exchange.response().serve(arriving.forClient());
     }
 
-    private static ServedAnswer answer(RequestHead head, CacheRequest asked, Stored stored) {
+    private static ServedAnswer answer(RequestHead head, CacheRequest asked, CachedResponse stored) {
         StoredHead of = stored.head();
         if (asked.conditional() && of.status() == 200 && isUnchanged(head, of)) {
             return new ServedAnswer(notModified(of));
@@ -196,7 +196,7 @@ final class StoredAnswers {
         private RangedAnswers() {}
 
         /** Null if the full response should be sent. */
-        static @Nullable ServedAnswer of(Stored stored, String asked) {
+        static @Nullable ServedAnswer of(CachedResponse stored, String asked) {
             long whole = stored.body().length();
             ByteRanges ranges = ByteRanges.parse(asked, whole);
             return switch (ranges.kind()) {
@@ -209,7 +209,7 @@ final class StoredAnswers {
             };
         }
 
-        private static ServedAnswer unsatisfiable(Stored stored, long whole) {
+        private static ServedAnswer unsatisfiable(CachedResponse stored, long whole) {
             List<Line> lines = new ArrayList<>();
             for (Line line : stored.head().lines()) {
                 if (KEPT_IN_416.stream().anyMatch(line::is)) {
@@ -221,7 +221,7 @@ final class StoredAnswers {
             return new ServedAnswer(StoredHead.bytes(416, "Range Not Satisfiable", lines));
         }
 
-        private static List<Line> without(Stored stored, String... names) {
+        private static List<Line> without(CachedResponse stored, String... names) {
             List<Line> lines = new ArrayList<>();
             for (Line line : stored.head().lines()) {
                 boolean left = false;
@@ -239,7 +239,7 @@ final class StoredAnswers {
             return "bytes " + part.start() + "-" + (part.end() - 1) + "/" + whole;
         }
 
-        private static ServedAnswer one(Stored stored, ByteRanges.Part part, long whole) {
+        private static ServedAnswer one(CachedResponse stored, ByteRanges.Part part, long whole) {
             List<Line> lines = without(stored, "content-length");
             lines.add(new Line("Content-Range", contentRange(part, whole)));
             lines.add(new Line("Content-Length", Long.toString(part.length())));
@@ -248,7 +248,7 @@ final class StoredAnswers {
         }
 
         /** Overlapping ranges are already merged, so the total barely exceeds the full body. */
-        private static ServedAnswer several(Stored stored, List<ByteRanges.Part> parts, long whole) {
+        private static ServedAnswer several(CachedResponse stored, List<ByteRanges.Part> parts, long whole) {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             String boundary = "weir-%016x%016x".formatted(random.nextLong(), random.nextLong());
             String type = stored.head().header("content-type");

@@ -26,7 +26,7 @@ final class Transfer implements PeerAnswer {
     private final CacheRequest asked;
     private final RequestHead selecting;
     private final PendingFetch flight;
-    private final @Nullable Stored stale;
+    private final @Nullable CachedResponse stale;
     private final boolean copy;
     private final TransferListener told;
     private final BodyAccumulator filling;
@@ -73,7 +73,7 @@ final class Transfer implements PeerAnswer {
             CacheRequest asked,
             RequestHead selecting,
             PendingFetch flight,
-            @Nullable Stored stale,
+            @Nullable CachedResponse stale,
             boolean copy,
             TransferListener told) {
         this.store = store;
@@ -120,7 +120,7 @@ final class Transfer implements PeerAnswer {
         // Read before the log, so that concurrent purges are caught later.
         purged = store.lastPurge();
         Set<String> outlived = Set.of((words.length < 2 ? "" : words[1]).split("\\."));
-        Stored known = parsed.status() == 304 ? stale : null;
+        CachedResponse known = parsed.status() == 304 ? stale : null;
         PurgeTarget place =
                 known == null ? new PurgeTarget(asked.authority(), asked.target(), plain.tags()) : known.place();
         boolean good = !flight.isOutdated() && !store.hasUnseenPurge(place, outlived);
@@ -129,7 +129,7 @@ final class Transfer implements PeerAnswer {
         } else if (good && parsed.status() != 304 && filling.begin(length(plain))) {
             head = plain;
             store.recordVary(asked, plain.vary(), flight, selecting);
-            Stored begun = entry(plain, length(plain), StoredBody.NONE);
+            CachedResponse begun = entry(plain, length(plain), StoredBody.NONE);
             flight.open(ArrivingResponse.of(store, asked, selecting, begun, filling.growing()));
             told.coming(word);
         } else {
@@ -145,19 +145,19 @@ final class Transfer implements PeerAnswer {
 
     private void renew(StoredHead confirmation) {
         over = true;
-        Stored known = stale;
+        CachedResponse known = stale;
         if (known == null) {
             told.failed();
             return;
         }
-        Stored renewed = entry(
+        CachedResponse renewed = entry(
                 known.head().merged(confirmation), known.body().length(), known.body(), confirmation.header("age"));
         put(renewed);
         store.complete(flight);
         told.renewed();
     }
 
-    private void put(Stored arrived) {
+    private void put(CachedResponse arrived) {
         if (copy) {
             store.putCopy(asked, selecting, arrived);
         } else {
@@ -165,16 +165,17 @@ final class Transfer implements PeerAnswer {
         }
     }
 
-    private Stored entry(StoredHead of, long length, StoredBody body) {
+    private CachedResponse entry(StoredHead of, long length, StoredBody body) {
         return entry(of, length, body, of.header("age"));
     }
 
     /** RFC 9111 §4.2.3 also applies between peers. */
-    private Stored entry(StoredHead of, long length, StoredBody body, String ageField) {
+    private CachedResponse entry(StoredHead of, long length, StoredBody body, String ageField) {
         long age = Freshness.initialAge(
                 Freshness.ageValue(ageField), of.times().date(), of.nowSeconds() - arrivedAfter, of.nowSeconds());
         PurgeTarget place = new PurgeTarget(asked.authority(), asked.target(), of.tags());
-        return new Stored(asked.route(), place, of.kept(length), body, store.lifetime(of), age, arrivedNanos, purged);
+        return new CachedResponse(
+                asked.route(), place, of.kept(length), body, store.lifetime(of), age, arrivedNanos, purged);
     }
 
     @Override
@@ -250,7 +251,7 @@ final class Transfer implements PeerAnswer {
     }
 
     private void release() {
-        Stored known = stale;
+        CachedResponse known = stale;
         if (known != null) {
             known.body().release();
         }

@@ -23,7 +23,7 @@ final class UpstreamFetch implements AnswerWatch {
     private final CacheStore store;
     private final CacheRequest asked;
     private final @Nullable PendingFetch flight;
-    private final @Nullable Stored stale;
+    private final @Nullable CachedResponse stale;
     private final String forwarded;
     private final long purged;
     private final long invalidations;
@@ -42,7 +42,7 @@ final class UpstreamFetch implements AnswerWatch {
             CacheStore store,
             CacheRequest asked,
             @Nullable PendingFetch flight,
-            @Nullable Stored stale,
+            @Nullable CachedResponse stale,
             String forwarded) {
         this.store = store;
         this.asked = asked;
@@ -56,7 +56,7 @@ final class UpstreamFetch implements AnswerWatch {
 
     /** The retained stale entry, or null. */
     @Nullable
-    Stored stale() {
+    CachedResponse stale() {
         return stale;
     }
 
@@ -73,7 +73,7 @@ final class UpstreamFetch implements AnswerWatch {
 
     /** Makes the request conditional on the stored entry (§4.3.1). */
     void prepare(FilterContext request) {
-        Stored known = stale;
+        CachedResponse known = stale;
         if (hasRange(request.head())) { // only whole responses are stored or revalidated
             request.request().removeClientHeader(CacheRequest.RANGE);
             request.request().removeClientHeader(CacheRequest.IF_RANGE);
@@ -92,7 +92,7 @@ final class UpstreamFetch implements AnswerWatch {
     }
 
     /** The conditional header lines; empty if there is no validator. */
-    static String conditions(@Nullable Stored known) {
+    static String conditions(@Nullable CachedResponse known) {
         if (known == null) {
             return "";
         }
@@ -105,7 +105,7 @@ final class UpstreamFetch implements AnswerWatch {
     @Override
     public boolean onHead(ParsedResponse parsed, FilterContext context) {
         StoredHead arrived = StoredHead.of(parsed, System.currentTimeMillis() / 1000);
-        Stored known = stale;
+        CachedResponse known = stale;
         if (known != null && arrived.status() == 304 && known.head().hasValidator()) {
             onNotModified(known, arrived, context);
             return true;
@@ -139,13 +139,13 @@ final class UpstreamFetch implements AnswerWatch {
         }
         if (own != null && length >= 0) {
             store.recordVary(asked, arrived.vary(), own, context.head());
-            Stored begun = entry(arrived, length, StoredBody.NONE, arrived.header("age"));
+            CachedResponse begun = entry(arrived, length, StoredBody.NONE, arrived.header("age"));
             own.open(ArrivingResponse.of(store, asked, context.head(), begun, filling.growing()));
         }
     }
 
     /** A 304 to the client's own condition or a server error does not invalidate the entry. */
-    private void onUncacheable(@Nullable Stored known, int status, Verdict verdict) {
+    private void onUncacheable(@Nullable CachedResponse known, int status, Verdict verdict) {
         boolean telling = status < 500 && status != 304;
         if (known != null && telling) {
             store.drop(known); // superseded by the new response
@@ -174,10 +174,10 @@ final class UpstreamFetch implements AnswerWatch {
     }
 
     /** Handles a 304. Freshens the entry unless the 304 identifies another representation (§4.3.4). */
-    private void onNotModified(Stored known, StoredHead confirmation, FilterContext context) {
+    private void onNotModified(CachedResponse known, StoredHead confirmation, FilterContext context) {
         boolean other =
                 !Conditions.isConfirmed(confirmation.validators(), known.head().validators());
-        Stored given = other ? known : renew(known, confirmation, context);
+        CachedResponse given = other ? known : renew(known, confirmation, context);
         if (other) {
             store.drop(known);
         }
@@ -190,9 +190,9 @@ final class UpstreamFetch implements AnswerWatch {
     }
 
     /** Updates the entry with the new headers (§3.2). */
-    Stored renew(Stored known, StoredHead news, FilterContext context) {
+    CachedResponse renew(CachedResponse known, StoredHead news, FilterContext context) {
         StoredHead merged = known.head().merged(news);
-        Stored renewed = entry(merged, known.body().length(), known.body(), news.header("age"));
+        CachedResponse renewed = entry(merged, known.body().length(), known.body(), news.header("age"));
         boolean fit = verdict(merged) == Verdict.STORE && isInTime();
         if (!fit || !store.put(asked, context.head(), renewed)) {
             store.drop(known);
@@ -205,13 +205,13 @@ final class UpstreamFetch implements AnswerWatch {
         return own == null ? store.invalidations() == invalidations : !own.isOutdated();
     }
 
-    private Stored entry(StoredHead of, long length, StoredBody body, String ageField) {
+    private CachedResponse entry(StoredHead of, long length, StoredBody body, String ageField) {
         long seconds = (System.nanoTime() - requestNanos) / 1_000_000_000L;
         long now = System.currentTimeMillis() / 1000; // the body may have taken a while
         long age = Freshness.initialAge(Freshness.ageValue(ageField), of.times().date(), now - seconds, now);
         PurgeTarget place = new PurgeTarget(asked.authority(), asked.target(), of.tags());
         StoredHead kept = of.kept(length);
-        return new Stored(asked.route(), place, kept, body, store.lifetime(of), age, System.nanoTime(), purged);
+        return new CachedResponse(asked.route(), place, kept, body, store.lifetime(of), age, System.nanoTime(), purged);
     }
 
     @Override
@@ -221,7 +221,7 @@ final class UpstreamFetch implements AnswerWatch {
 
     /** Serves a stale response instead of an error (RFC 5861 §4). */
     boolean servesStale(int status, FilterContext context) {
-        Stored known = stale;
+        CachedResponse known = stale;
         CacheControl request = asked.control();
         if (known == null || store.isPurged(known) || !Reuse.mayRescue(request, known.at(System.nanoTime()))) {
             return false;
@@ -261,7 +261,7 @@ final class UpstreamFetch implements AnswerWatch {
     @Override
     public void onOver() {
         complete();
-        Stored known = stale;
+        CachedResponse known = stale;
         if (known != null) {
             known.body().release();
         }
@@ -288,12 +288,12 @@ final class UpstreamFetch implements AnswerWatch {
     /** Uses a HEAD response to freshen the stored entry, or to drop it if it has changed (RFC 9111 §4.3.5). */
     static final class HeadFetch implements AnswerWatch {
         private final CacheStore store;
-        private final @Nullable Stored known;
+        private final @Nullable CachedResponse known;
         private final String forwarded;
         private final UpstreamFetch fetch;
 
         /** @param known the entry that could not satisfy the request, or null */
-        HeadFetch(CacheStore store, CacheRequest asked, @Nullable Stored known, String forwarded) {
+        HeadFetch(CacheStore store, CacheRequest asked, @Nullable CachedResponse known, String forwarded) {
             this.store = store;
             this.forwarded = forwarded;
             this.fetch = new UpstreamFetch(store, asked, null, known, forwarded);
@@ -307,7 +307,7 @@ final class UpstreamFetch implements AnswerWatch {
         @Override
         public boolean onHead(ParsedResponse parsed, FilterContext context) {
             StoredHead arrived = StoredHead.of(parsed, System.currentTimeMillis() / 1000);
-            Stored stale = known;
+            CachedResponse stale = known;
             boolean confirms =
                     arrived.status() == 304 && stale != null && stale.head().hasValidator();
             if (confirms) {
@@ -328,7 +328,7 @@ final class UpstreamFetch implements AnswerWatch {
         }
 
         /** Whether the validators and length match the stored entry. */
-        private static boolean isSame(Stored stale, StoredHead arrived) {
+        private static boolean isSame(CachedResponse stale, StoredHead arrived) {
             StoredHead head = stale.head();
             String changed = arrived.header("last-modified");
             String length = arrived.header("content-length");

@@ -96,7 +96,7 @@ final class DiskTierTest {
         return disk.read(key);
     }
 
-    private static byte[] bytes(Stored stored) {
+    private static byte[] bytes(CachedResponse stored) {
         ByteBuffer all = ByteBuffer.allocate((int) stored.body().length());
         while (all.hasRemaining()) {
             all.put(stored.body().from(all.position(), all.remaining()));
@@ -130,7 +130,7 @@ final class DiskTierTest {
 
         for (int i = 0; i < 20; i++) {
             assertEquals(i != 3, next.mayHave(key(i)), "entry " + i);
-            if (load(next, key(i)) instanceof Stored stored) {
+            if (load(next, key(i)) instanceof CachedResponse stored) {
                 assertArrayEquals(body(i, i * 1_000), bytes(stored));
                 assertEquals("\"" + i + "\"", stored.head().etag());
                 assertEquals(List.of("red"), stored.place().tags());
@@ -161,7 +161,7 @@ final class DiskTierTest {
         disk.purge(purge);
         disk.flush();
         assertNull(load(disk, key(1)), reason + ", at once");
-        Stored later = MemoryTierTest.answer(2, body(2, 100), purges.last(), "red");
+        CachedResponse later = MemoryTierTest.answer(2, body(2, 100), purges.last(), "red");
         MemoryEntry entry = memory.put(key(2), later);
         assertNotNull(entry);
         disk.write(key(2), entry);
@@ -257,7 +257,7 @@ final class DiskTierTest {
         current.set(true);
         next.flush();
         assertNull(load(next, key(1)), "purged while it was away");
-        assertTrue(load(next, key(2)) instanceof Stored);
+        assertTrue(load(next, key(2)) instanceof CachedResponse);
         end(next);
     }
 
@@ -281,7 +281,7 @@ final class DiskTierTest {
         DiskTier third = open(folder, new PurgeLog());
         third.flush();
         assertNull(load(third, key(1)), "purged in the life before");
-        assertTrue(load(third, key(2)) instanceof Stored);
+        assertTrue(load(third, key(2)) instanceof CachedResponse);
         end(third);
     }
 
@@ -332,7 +332,8 @@ final class DiskTierTest {
         assertTrue(disk.stats().bytes() > SIZE / 2);
         assertTrue(disk.stats().entries() < 110, "the index has only what is there: " + disk.stats());
         assertNull(load(disk, key(0)));
-        assertTrue(load(disk, key(299)) instanceof Stored last && Arrays.equals(body(299, 10_000), bytes(last)));
+        assertTrue(
+                load(disk, key(299)) instanceof CachedResponse last && Arrays.equals(body(299, 10_000), bytes(last)));
         end(disk);
     }
 
@@ -438,7 +439,7 @@ final class DiskTierTest {
             DiskContent content = DiskContent.open(log, DiskTier.alive(root, policy(SIZE)), now);
             for (int number = 1; number <= 4; number++) {
                 CacheValue held = content.read(key(number), now).held();
-                if (held instanceof Stored stored) {
+                if (held instanceof CachedResponse stored) {
                     found++;
                     assertArrayEquals(body(number, 60), bytes(stored), what + " at " + at);
                     assertArrayEquals(
@@ -493,7 +494,7 @@ final class DiskTierTest {
             DiskTier disk = open(root, purges);
             disk.flush();
             for (int number = 0; number < KilledWriter.KEYS; number++) {
-                if (load(disk, key(number)) instanceof Stored stored) {
+                if (load(disk, key(number)) instanceof CachedResponse stored) {
                     found++;
                     assertTrue(KilledWriter.isWhole(number, bytes(stored)), "round " + round + ", entry " + number);
                 }

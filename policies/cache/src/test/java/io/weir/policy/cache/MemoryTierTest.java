@@ -43,7 +43,7 @@ final class MemoryTierTest {
         return bytes;
     }
 
-    static Stored answer(int number, int version, int length, String... tags) {
+    static CachedResponse answer(int number, int version, int length, String... tags) {
         byte[] lines = ("HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nETag: \"" + number + "\"\r\n" + TYPE + version
                         + "\r\n\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
@@ -52,16 +52,16 @@ final class MemoryTierTest {
         StoredHead head = StoredHead.of(parsed, 1_700_000_000).kept(length);
         PurgeTarget place = PurgeTarget.of(key(number), List.of(tags));
         StoredBody body = StoredBody.of(ByteBuffer.wrap(body(number, version, length)));
-        return new Stored("route", place, head, body, 60, 1, System.nanoTime(), 5);
+        return new CachedResponse("route", place, head, body, 60, 1, System.nanoTime(), 5);
     }
 
-    static Stored answer(int number, byte[] body, String... tags) {
+    static CachedResponse answer(int number, byte[] body, String... tags) {
         return answer(number, body, 0, tags);
     }
 
-    static Stored answer(int number, byte[] body, long checked, String... tags) {
-        Stored like = answer(number, 0, body.length, tags);
-        return new Stored(
+    static CachedResponse answer(int number, byte[] body, long checked, String... tags) {
+        CachedResponse like = answer(number, 0, body.length, tags);
+        return new CachedResponse(
                 "route",
                 like.place(),
                 like.head(),
@@ -72,7 +72,7 @@ final class MemoryTierTest {
                 checked);
     }
 
-    private static byte[] read(@Nullable Stored stored) {
+    private static byte[] read(@Nullable CachedResponse stored) {
         assertNotNull(stored);
         ByteBuffer all = ByteBuffer.allocate((int) stored.body().length());
         while (all.hasRemaining()) {
@@ -81,7 +81,7 @@ final class MemoryTierTest {
         return all.array();
     }
 
-    private static boolean put(MemoryTier tier, String key, Stored stored) {
+    private static boolean put(MemoryTier tier, String key, CachedResponse stored) {
         MemoryEntry entry = tier.put(key, stored);
         if (entry != null) {
             entry.release();
@@ -89,12 +89,12 @@ final class MemoryTierTest {
         return entry != null;
     }
 
-    private static @Nullable Stored find(MemoryTier tier, int number) {
-        return tier.find(key(number)) instanceof Stored stored ? stored : null;
+    private static @Nullable CachedResponse find(MemoryTier tier, int number) {
+        return tier.find(key(number)) instanceof CachedResponse stored ? stored : null;
     }
 
     /** Reads it as it should be, or finds that it is gone. */
-    private static boolean isWhole(Stored stored, int number) {
+    private static boolean isWhole(CachedResponse stored, int number) {
         if (!stored.body().retain()) {
             return true;
         }
@@ -111,10 +111,10 @@ final class MemoryTierTest {
     @ValueSource(ints = {0, 1, 100, 4_000, 70_000, 200_000})
     void whatIsFoundIsWhatWasPut(int length) {
         MemoryTier tier = new MemoryTier(1 << 20, new CacheStats());
-        Stored given = answer(1, 3, length, "red", "blue");
+        CachedResponse given = answer(1, 3, length, "red", "blue");
         assertTrue(put(tier, key(1), given));
 
-        Stored found = find(tier, 1);
+        CachedResponse found = find(tier, 1);
 
         assertNotNull(found);
         assertEquals("route", found.route());
@@ -133,7 +133,7 @@ final class MemoryTierTest {
     void whatIsDroppedWhileItIsSentStaysUntilItHasBeen() {
         MemoryTier tier = new MemoryTier(1 << 20, new CacheStats());
         put(tier, key(1), answer(1, 1, 100_000));
-        Stored found = find(tier, 1);
+        CachedResponse found = find(tier, 1);
         assertNotNull(found);
         assertTrue(found.body().retain());
 
@@ -156,10 +156,10 @@ final class MemoryTierTest {
     void aNewHeadSharesTheBody(boolean olderFirst) {
         MemoryTier tier = new MemoryTier(1 << 20, new CacheStats());
         put(tier, key(1), answer(1, 1, 200_000));
-        Stored old = find(tier, 1);
+        CachedResponse old = find(tier, 1);
         assertNotNull(old);
         assertTrue(old.body().retain());
-        Stored renewed = new Stored("route", old.place(), old.head(), old.body(), 90, 0, 0, 5);
+        CachedResponse renewed = new CachedResponse("route", old.place(), old.head(), old.body(), 90, 0, 0, 5);
         long before = tier.taken();
 
         assertTrue(put(tier, olderFirst ? key(1) : "phost/path/other", renewed));
@@ -191,7 +191,7 @@ final class MemoryTierTest {
                     puts++;
                 }
             } else if (what < 97) {
-                Stored found = find(tier, number);
+                CachedResponse found = find(tier, number);
                 if (found != null) {
                     assertEquals(model.get(number), Integer.valueOf(found.head().header("x-version")), "seed " + seed);
                     assertTrue(isWhole(found, number), "seed " + seed);
@@ -232,7 +232,7 @@ final class MemoryTierTest {
                                 key(number),
                                 answer(number, step, random.nextInt(random.nextInt(30) == 0 ? 90_000 : 5_000)));
                     } else if (what < 97) {
-                        Stored found = find(tier, number);
+                        CachedResponse found = find(tier, number);
                         if (found != null) {
                             assertTrue(isWhole(found, number), "seed " + seed);
                             read++;

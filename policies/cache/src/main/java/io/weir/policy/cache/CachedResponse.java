@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @see StoredHead
  */
-final class Stored implements CacheValue {
+final class CachedResponse implements CacheValue {
     private static final long NANOS = 1_000_000_000L;
 
     private final @Nullable MemoryEntry entry;
@@ -33,7 +33,7 @@ final class Stored implements CacheValue {
      * @param arrivedNanos {@link System#nanoTime} of its arrival or last revalidation
      * @param checked the last purge number it was checked against
      */
-    Stored(
+    CachedResponse(
             String route,
             PurgeTarget place,
             StoredHead head,
@@ -56,7 +56,7 @@ final class Stored implements CacheValue {
     }
 
     /** A response found in memory or, without {@code entry}, on disk. */
-    Stored(
+    CachedResponse(
             @Nullable MemoryEntry entry,
             StoredBody body,
             String key,
