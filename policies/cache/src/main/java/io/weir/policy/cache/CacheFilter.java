@@ -2,8 +2,8 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.InvalidationFilter.Invalidation;
-import io.weir.policy.cache.StoredAnswers.CacheStatus;
 import io.weir.policy.cache.UpstreamFetch.HeadFetch;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.protocol.http.FieldName;
@@ -116,7 +116,7 @@ public final class CacheFilter implements Filter {
 
     private Outcome serve(
             FilterContext exchange, CacheRequest asked, CachedResponse stored, boolean fresh, int waits, String why) {
-        if (!StoredAnswers.serve(exchange, asked, stored, fresh, why)) {
+        if (!CacheResponder.serve(exchange, asked, stored, fresh, why)) {
             return missing(exchange, asked, waits);
         }
         (fresh ? store.stats.hits : store.stats.stale).increment();
@@ -257,7 +257,7 @@ public final class CacheFilter implements Filter {
         public void onServed(String word) {
             ArrivingResponse arriving = flight.arriving();
             if (arriving != null && !asked.needsCompleteBody() && arriving.fits(asked, exchange.head())) {
-                StoredAnswers.fromPeer(exchange, arriving, why, word);
+                CacheResponder.fromPeer(exchange, arriving, why, word);
                 exchange.resume(Outcome.ANSWERED);
             } else if (flight.isComplete()) {
                 exchange.resume(decide(exchange, asked, 1, why));
@@ -289,7 +289,7 @@ public final class CacheFilter implements Filter {
         ArrivingResponse arriving = store.begun(flight, asked.needsCompleteBody());
         if (arriving != null && arriving.fits(asked, exchange.head())) {
             store.stats.hits.increment();
-            StoredAnswers.serve(exchange, arriving, why);
+            CacheResponder.serve(exchange, arriving, why);
             exchange.resume(Outcome.ANSWERED);
         } else {
             // A request that has waited for a full upstream timeout does not wait again.

@@ -193,7 +193,7 @@ public final class PeerCacheServer implements Filter {
     /** Returns {@link Outcome#CONTINUE} if the entry was removed concurrently. */
     private Outcome serve(FilterContext exchange, PeerLookup question, CachedResponse stored) {
         CacheStore store = question.store;
-        if (!StoredAnswers.send(exchange, question.asked, stored)) {
+        if (!CacheResponder.send(exchange, question.asked, stored)) {
             return Outcome.CONTINUE;
         }
         store.stats.peerServed.increment();

@@ -3,9 +3,9 @@ package io.weir.policy.cache;
 import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
-import io.weir.policy.cache.StoredAnswers.CacheStatus;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.Conditions;
 import io.weir.policy.cache.decide.Freshness;
@@ -182,10 +182,10 @@ final class UpstreamFetch implements AnswerWatch {
             store.drop(known);
         }
         store.stats.revalidated.increment();
-        long ttl = StoredAnswers.age(context, given);
+        long ttl = CacheResponder.age(context, given);
         CacheStatus.revalidated(context, forwarded, ttl, other ? "other-answer" : "");
         context.log().cache("revalidated");
-        StoredAnswers.send(context, asked, given);
+        CacheResponder.send(context, asked, given);
         complete();
     }
 
@@ -227,9 +227,9 @@ final class UpstreamFetch implements AnswerWatch {
             return false;
         }
         store.stats.stale.increment();
-        CacheStatus.staleOnError(context, forwarded, status, StoredAnswers.age(context, known));
+        CacheStatus.staleOnError(context, forwarded, status, CacheResponder.age(context, known));
         context.log().cache("stale");
-        StoredAnswers.send(context, asked, known);
+        CacheResponder.send(context, asked, known);
         complete();
         return true;
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Serves a stored response in full, without a body, as a range or as a 304. */
-final class StoredAnswers {
+final class CacheResponder {
     /** RFC 9110 §15.4.5. */
     private static final Set<String> KEPT_IN_304 = Set.of(
             "cache-control",
@@ -30,7 +30,7 @@ final class StoredAnswers {
             "cdn-cache-control",
             "last-modified");
 
-    private StoredAnswers() {}
+    private CacheResponder() {}
 
     /** Adds the {@code Age} header and returns the remaining freshness. */
     static long age(FilterContext exchange, CachedResponse stored) {
