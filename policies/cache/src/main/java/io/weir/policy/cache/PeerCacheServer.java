@@ -128,12 +128,12 @@ public final class PeerCacheServer implements Filter {
                 PeerCacheRequest.Kind.PULL, store.peering().circle().self(), question.ask.flight(), asked);
         byte[] request = PeerCacheProtocol.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
         Pulled pulled = new Pulled(store, asked, own);
-        new Transfer(store, exchange, peer, asked, selecting, own, stale, false, pulled).begin(request);
+        new PeerTransfer(store, exchange, peer, asked, selecting, own, stale, false, pulled).begin(request);
     }
 
     /** Releases local waiters if the pull fails. */
     private record Pulled(CacheStore store, CacheRequest asked, PendingFetch flight)
-            implements Transfer.TransferListener {
+            implements PeerTransfer.TransferListener {
         @Override
         public void waiting() {}
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Requests a response from the key's owner, and from its successors if it does not reply, before going to the backend.
  * Confined to the exchange's loop.
  */
-final class PeerFetch implements Transfer.TransferListener {
+final class PeerFetch implements PeerTransfer.TransferListener {
     private static final int MAX_PEERS = 3;
 
     private final CacheStore store;
@@ -111,7 +111,7 @@ final class PeerFetch implements Transfer.TransferListener {
     private void ask(CachePeer peer) {
         PeerCacheRequest ask = store.peerRequest(PeerCacheRequest.Kind.ASK, circle.self(), flight.number(), asked);
         byte[] question = PeerCacheProtocol.request(selecting, asked, ask, peer, UpstreamFetch.conditions(stale));
-        new Transfer(store, exchange, peer, asked, selecting, flight, stale, true, this).begin(question);
+        new PeerTransfer(store, exchange, peer, asked, selecting, flight, stale, true, this).begin(question);
     }
 
     /** Extends the wait as long as the peer reports progress. */

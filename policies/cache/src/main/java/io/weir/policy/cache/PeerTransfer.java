@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Receives a response from a peer's cache and feeds a pending fetch, like {@link UpstreamFetch}. Confined to one loop. */
-final class Transfer implements PeerAnswer {
+final class PeerTransfer implements PeerAnswer {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Limit on consecutive probes that get no connection: about eight seconds. */
@@ -66,7 +66,7 @@ final class Transfer implements PeerAnswer {
      * @param stale the entry to revalidate, or null
      * @param copy whether the peer owns the key
      */
-    Transfer(
+    PeerTransfer(
             CacheStore store,
             FilterContext exchange,
             CachePeer peer,
