@@ -4,9 +4,9 @@ import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.MemoryEntry.EntryBytes;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
-import io.weir.policy.cache.disk.Alive;
 import io.weir.policy.cache.disk.DiskIndex;
 import io.weir.policy.cache.disk.DiskLog;
+import io.weir.policy.cache.disk.PurgeSyncMarker;
 import io.weir.protocol.http.FieldName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -39,7 +39,7 @@ final class DiskContent {
     private final DiskLog log;
     private final DiskIndex index = new DiskIndex();
     private final List<Marker> before = new ArrayList<>();
-    private final Alive.Mark mark;
+    private final PurgeSyncMarker.Mark mark;
     private long firstOfThisRun;
 
     /** A purge from an earlier run of the node. */
@@ -51,13 +51,13 @@ final class DiskContent {
         private static final DiskRead SPOILT = new DiskRead(null, true);
     }
 
-    private DiskContent(DiskLog log, Alive.Mark mark) {
+    private DiskContent(DiskLog log, PurgeSyncMarker.Mark mark) {
         this.log = log;
         this.mark = mark;
     }
 
     /** Loads existing content if it may still be valid; {@link #settle} makes the final decision. */
-    static DiskContent open(DiskLog log, Alive alive, long nowMillis) throws IOException {
+    static DiskContent open(DiskLog log, PurgeSyncMarker alive, long nowMillis) throws IOException {
         DiskContent content = new DiskContent(log, alive.read());
         if (!content.mark.isRecent(nowMillis) || !content.isReadable()) {
             alive.withdraw();
@@ -73,7 +73,7 @@ final class DiskContent {
      * Called once purges are synchronized. Drops content from earlier runs if the cluster may have forgotten a purge,
      * or if former members that may have recorded one are gone.
      */
-    void settle(Alive alive, long nowMillis, boolean alone) throws IOException {
+    void settle(PurgeSyncMarker alive, long nowMillis, boolean alone) throws IOException {
         if (mark.isRecent(nowMillis) && (mark.alone() || !alone)) {
             return;
         }

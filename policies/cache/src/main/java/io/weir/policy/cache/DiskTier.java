@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
-import io.weir.policy.cache.disk.Alive;
+import io.weir.policy.cache.disk.PurgeSyncMarker;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -84,8 +84,8 @@ final class DiskTier {
     }
 
     /** Includes the policy fingerprint, so that another policy's content is ignored. */
-    static Alive alive(Path folder, CachePolicy policy) {
-        return new Alive(folder, Long.toHexString(fingerprint(policy)));
+    static PurgeSyncMarker alive(Path folder, CachePolicy policy) {
+        return new PurgeSyncMarker(folder, Long.toHexString(fingerprint(policy)));
     }
 
     private static long fingerprint(CachePolicy policy) {

@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
-import io.weir.policy.cache.disk.Alive;
 import io.weir.policy.cache.disk.DiskLog;
+import io.weir.policy.cache.disk.PurgeSyncMarker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ final class DiskWriter implements Runnable {
     private final Path folder;
     private final long mostBytes;
     private final DiskTier.PurgeSyncState trust;
-    private final Alive alive;
+    private final PurgeSyncMarker alive;
     private final LinkedBlockingQueue<Work> work = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile @Nullable DiskContent ready;
@@ -40,7 +40,7 @@ final class DiskWriter implements Runnable {
     }
 
     /** @param name of the cache */
-    DiskWriter(String name, Path folder, long mostBytes, DiskTier.PurgeSyncState trust, Alive alive) {
+    DiskWriter(String name, Path folder, long mostBytes, DiskTier.PurgeSyncState trust, PurgeSyncMarker alive) {
         this.name = name;
         this.folder = folder;
         this.mostBytes = mostBytes;

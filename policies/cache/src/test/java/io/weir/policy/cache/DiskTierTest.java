@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
-import io.weir.policy.cache.disk.Alive;
 import io.weir.policy.cache.disk.DiskLog;
+import io.weir.policy.cache.disk.PurgeSyncMarker;
 import io.weir.protocol.http.FieldName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -315,7 +315,7 @@ final class DiskTierTest {
         disk.flush();
         end(disk);
         DiskLog log = DiskLog.open(root, SIZE);
-        Alive other = DiskTier.alive(root, policy(SIZE * 2));
+        PurgeSyncMarker other = DiskTier.alive(root, policy(SIZE * 2));
         assertEquals(0, DiskContent.open(log, other, System.currentTimeMillis()).count());
         log.close();
     }
@@ -458,7 +458,7 @@ final class DiskTierTest {
         DiskTier disk = open(root, new PurgeLog());
         disk.flush();
         end(disk);
-        Alive alive = DiskTier.alive(root, policy(SIZE));
+        PurgeSyncMarker alive = DiskTier.alive(root, policy(SIZE));
         long now = System.currentTimeMillis();
         assertTrue(alive.read().isRecent(now));
         byte[] good = Files.readAllBytes(root.resolve("alive"));

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * Records when the directory's writer last had all purges. Purges are kept for ten minutes. If the mark is older than
  * half of that, or in the future, purges may have been missed and the content is discarded.
  */
-public final class Alive {
+public final class PurgeSyncMarker {
     /** The remaining five minutes allow for clock skew between nodes. */
     public static final Duration MAX_AWAY = Duration.ofMinutes(5);
 
@@ -24,7 +24,7 @@ public final class Alive {
     private final String owner;
 
     /** @param owner identifies the policy; a mark written for another is ignored */
-    public Alive(Path folder, String owner) {
+    public PurgeSyncMarker(Path folder, String owner) {
         this.file = folder.resolve("alive");
         this.owner = owner;
     }
