@@ -60,7 +60,7 @@ final class DiskContent {
     static DiskContent open(DiskLog log, PurgeSyncMarker alive, long nowMillis) throws IOException {
         DiskContent content = new DiskContent(log, alive.read());
         if (!content.mark.isRecent(nowMillis) || !content.isReadable()) {
-            alive.withdraw();
+            alive.invalidate();
             content.index.clear();
             content.before.clear();
             log.dropAll();
@@ -77,7 +77,7 @@ final class DiskContent {
         if (mark.isRecent(nowMillis) && (mark.alone() || !alone)) {
             return;
         }
-        alive.withdraw();
+        alive.invalidate();
         index.dropBelow(firstOfThisRun);
         log.dropBelow(firstOfThisRun);
     }
@@ -163,13 +163,13 @@ final class DiskContent {
     }
 
     private void append(String key, int kind, byte[] meta, ByteBuffer... body) throws IOException {
-        long oldest = log.oldestPlace();
+        long oldest = log.oldestPosition();
         index.put(CacheSlot.hash(key), log.append(kind, meta, body));
         if (index.count() > MAX_ENTRIES) {
             log.dropOldest();
         }
-        if (log.oldestPlace() != oldest) {
-            index.dropBelow(log.oldestPlace());
+        if (log.oldestPosition() != oldest) {
+            index.dropBelow(log.oldestPosition());
         }
     }
 

@@ -87,7 +87,7 @@ final class DiskWriter implements Runnable {
         while (!off) {
             long now = System.currentTimeMillis();
             if (now - said >= ALIVE_EVERY_MILLIS && trust.current().getAsBoolean()) {
-                alive.say(now, trust.alone().getAsBoolean());
+                alive.write(now, trust.alone().getAsBoolean());
                 said = now;
             }
             ready = to;
@@ -150,7 +150,7 @@ final class DiskWriter implements Runnable {
         LOG.error("cache {}: {} is no longer used; responses are cached in memory only", name, folder, why);
         try {
             if (ours) {
-                alive.withdraw();
+                alive.invalidate();
             }
         } catch (IOException e) {
             LOG.error("cache {}: delete {} before the node restarts, it may contain purged responses", name, folder, e);

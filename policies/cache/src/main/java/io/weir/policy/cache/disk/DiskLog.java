@@ -209,7 +209,7 @@ public final class DiskLog implements AutoCloseable {
 
     /** Drops all segments before the one with this position. */
     public void dropBelow(long place) throws IOException {
-        while (oldestPlace() < place && inOrder.size() > 1) {
+        while (oldestPosition() < place && inOrder.size() > 1) {
             dropOldest();
         }
     }
@@ -235,7 +235,7 @@ public final class DiskLog implements AutoCloseable {
     }
 
     /** The oldest position still in the log. */
-    public long oldestPlace() {
+    public long oldestPosition() {
         Segment oldest = inOrder.peekFirst();
         return oldest == null ? Long.MAX_VALUE : place(oldest.number(), 0);
     }
@@ -245,7 +245,7 @@ public final class DiskLog implements AutoCloseable {
     }
 
     /** The maximum record size. */
-    public long mostOfARecord() {
+    public long maxRecordBytes() {
         return mostBytes / 4;
     }
 

@@ -54,7 +54,7 @@ public final class PurgeSyncMarker {
     }
 
     /** @param alone there is no other member */
-    public void say(long nowMillis, boolean alone) throws IOException {
+    public void write(long nowMillis, boolean alone) throws IOException {
         Path next = file.resolveSibling("alive.next");
         Files.deleteIfExists(next);
         Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -63,7 +63,7 @@ public final class PurgeSyncMarker {
     }
 
     /** Invalidates the directory's content. */
-    public void withdraw() throws IOException {
+    public void invalidate() throws IOException {
         Files.deleteIfExists(file);
     }
 
