@@ -2,8 +2,8 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
-import io.weir.policy.cache.memory.Holding;
 import io.weir.policy.cache.memory.Pieces;
+import io.weir.policy.cache.memory.RefCounts;
 import io.weir.policy.cache.memory.Slabs;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
@@ -109,12 +109,12 @@ class MemoryEntry extends CacheSlot implements StoredBody {
 
     @Override
     public boolean retain() {
-        return Holding.take(HOLDERS, this);
+        return RefCounts.take(HOLDERS, this);
     }
 
     @Override
     public void release() {
-        if (Holding.leave(HOLDERS, this)) {
+        if (RefCounts.leave(HOLDERS, this)) {
             memory.slabs().giveBack(address);
             cleared();
         }

@@ -86,12 +86,12 @@ public final class Pieces implements StoredBody {
 
     @Override
     public boolean retain() {
-        return Holding.take(HOLDERS, this);
+        return RefCounts.take(HOLDERS, this);
     }
 
     @Override
     public void release() {
-        if (Holding.leave(HOLDERS, this)) {
+        if (RefCounts.leave(HOLDERS, this)) {
             giveBack(slabs, blocks, blocks.length);
         }
     }

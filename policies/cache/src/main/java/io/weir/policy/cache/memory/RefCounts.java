@@ -3,8 +3,8 @@ package io.weir.policy.cache.memory;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /** Atomic reference counting. The creator holds the first reference; a count of zero is final. */
-public final class Holding {
-    private Holding() {}
+public final class RefCounts {
+    private RefCounts() {}
 
     /** Returns false if already freed. */
     public static <T> boolean take(AtomicIntegerFieldUpdater<T> holders, T of) {
