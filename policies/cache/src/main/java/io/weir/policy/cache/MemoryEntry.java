@@ -88,7 +88,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
     /** The entry must be retained. */
     @Override
     int weight() {
-        return OVERHEAD + memory.slabs().taken(address);
+        return OVERHEAD + memory.slabs().blockSize(address);
     }
 
     @Override
@@ -109,13 +109,13 @@ class MemoryEntry extends CacheSlot implements StoredBody {
 
     @Override
     public boolean retain() {
-        return RefCounts.take(HOLDERS, this);
+        return RefCounts.retain(HOLDERS, this);
     }
 
     @Override
     public void release() {
-        if (RefCounts.leave(HOLDERS, this)) {
-            memory.slabs().giveBack(address);
+        if (RefCounts.release(HOLDERS, this)) {
+            memory.slabs().release(address);
             cleared();
         }
     }
@@ -138,7 +138,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
             return null;
         }
         int bytes = record.length() + (large ? 0 : (int) body.length());
-        long address = memory.slabs().take(bytes);
+        long address = memory.slabs().allocate(bytes);
         if (address == Slabs.NONE) {
             if (pieces != null) {
                 pieces.release();

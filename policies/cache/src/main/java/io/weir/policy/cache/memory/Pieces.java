@@ -39,7 +39,7 @@ public final class Pieces implements StoredBody {
         long[] blocks = new long[count];
         for (int i = 0; i < count; i++) {
             int part = (int) Math.min(piece, body.length() - (long) i * piece);
-            blocks[i] = slabs.take(part);
+            blocks[i] = slabs.allocate(part);
             if (blocks[i] == Slabs.NONE) {
                 giveBack(slabs, blocks, i);
                 return null;
@@ -61,14 +61,14 @@ public final class Pieces implements StoredBody {
 
     private static void giveBack(Slabs slabs, long[] blocks, int count) {
         for (int i = 0; i < count; i++) {
-            slabs.giveBack(blocks[i]);
+            slabs.release(blocks[i]);
         }
     }
 
     /** The slab memory it occupies. */
     public long taken() {
         long last = length - (long) pieceBytes * (blocks.length - 1);
-        return (long) Slabs.taken(pieceBytes) * (blocks.length - 1) + Slabs.taken((int) last);
+        return (long) Slabs.blockSize(pieceBytes) * (blocks.length - 1) + Slabs.blockSize((int) last);
     }
 
     @Override
@@ -86,12 +86,12 @@ public final class Pieces implements StoredBody {
 
     @Override
     public boolean retain() {
-        return RefCounts.take(HOLDERS, this);
+        return RefCounts.retain(HOLDERS, this);
     }
 
     @Override
     public void release() {
-        if (RefCounts.leave(HOLDERS, this)) {
+        if (RefCounts.release(HOLDERS, this)) {
             giveBack(slabs, blocks, blocks.length);
         }
     }

@@ -7,7 +7,7 @@ public final class RefCounts {
     private RefCounts() {}
 
     /** Returns false if already freed. */
-    public static <T> boolean take(AtomicIntegerFieldUpdater<T> holders, T of) {
+    public static <T> boolean retain(AtomicIntegerFieldUpdater<T> holders, T of) {
         for (int count = holders.get(of); count > 0; count = holders.get(of)) {
             if (holders.compareAndSet(of, count, count + 1)) {
                 return true;
@@ -17,7 +17,7 @@ public final class RefCounts {
     }
 
     /** Returns true for the last reference, whose holder must free the object. */
-    public static <T> boolean leave(AtomicIntegerFieldUpdater<T> holders, T of) {
+    public static <T> boolean release(AtomicIntegerFieldUpdater<T> holders, T of) {
         int left = holders.decrementAndGet(of);
         if (left < 0) {
             throw new IllegalStateException("released more often than retained");

@@ -47,18 +47,18 @@ public final class Slabs {
     }
 
     /** The block size for this payload, including overhead. */
-    public static int taken(int bytes) {
+    public static int blockSize(int bytes) {
         return Math.max(Block.MIN, bytes + Block.HEADER + 7 & -8);
     }
 
     /** The size of the block, which must still be allocated. */
-    public int taken(long address) {
+    public int blockSize(long address) {
         return Block.size(slab(address), at(address) - Block.HEADER);
     }
 
     /** Allocates a block; {@link #NONE} if memory is full. */
-    public synchronized long take(int bytes) {
-        int size = taken(bytes);
+    public synchronized long allocate(int bytes) {
+        int size = blockSize(bytes);
         if (bytes > largestBlock()) {
             return NONE;
         }
@@ -84,7 +84,7 @@ public final class Slabs {
     }
 
     /** Frees a block, which must not be read afterwards. */
-    public synchronized void giveBack(long address) {
+    public synchronized void release(long address) {
         long block = address - Block.HEADER;
         ByteBuffer slab = slab(block);
         int size = Block.size(slab, at(block));
@@ -148,7 +148,7 @@ public final class Slabs {
         known[(int) (block >>> 32)] = null;
         slabs = known;
         if (memory != null) {
-            Freeing.free(memory);
+            DirectBufferCleaner.free(memory);
         }
     }
 
@@ -183,7 +183,7 @@ public final class Slabs {
         }
         for (ByteBuffer slab : slabs) {
             if (slab != null) {
-                Freeing.free(slab);
+                DirectBufferCleaner.free(slab);
             }
         }
         slabs = new ByteBuffer[8];
@@ -193,7 +193,7 @@ public final class Slabs {
     }
 
     /** Frees a direct buffer immediately if the JDK allows it; otherwise the garbage collector does. */
-    private static final class Freeing {
+    private static final class DirectBufferCleaner {
         private static final @Nullable Object UNSAFE;
         private static final @Nullable Method CLEAN;
 
@@ -213,7 +213,7 @@ public final class Slabs {
             CLEAN = clean;
         }
 
-        private Freeing() {}
+        private DirectBufferCleaner() {}
 
         /** Neither the buffer nor a view of it may be touched afterwards. */
         static void free(ByteBuffer memory) {

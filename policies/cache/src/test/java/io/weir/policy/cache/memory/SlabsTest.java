@@ -46,7 +46,7 @@ final class SlabsTest {
             boolean takes = addresses.isEmpty() || random.nextInt(100) < (step / 2000 % 2 == 0 ? 60 : 40);
             if (takes) {
                 Taken taken = new Taken(size(random, slabs), (byte) step);
-                long address = slabs.take(taken.bytes);
+                long address = slabs.allocate(taken.bytes);
                 if (address == Slabs.NONE) {
                     refused++;
                     continue;
@@ -60,17 +60,17 @@ final class SlabsTest {
                 addresses.set(place, addresses.get(addresses.size() - 1));
                 addresses.remove(addresses.size() - 1);
                 check(slabs, address, Objects.requireNonNull(model.remove(address)), "seed " + seed);
-                slabs.giveBack(address);
+                slabs.release(address);
             }
         }
         assertTrue(slabs.held() <= 1 << 20);
         for (long address : addresses) {
             check(slabs, address, Objects.requireNonNull(model.remove(address)), "seed " + seed);
-            slabs.giveBack(address);
+            slabs.release(address);
         }
         assertTrue(refused > 0, "it was full at times; seed " + seed);
         assertEquals(0, slabs.used());
-        assertNotEquals(Slabs.NONE, slabs.take(slabs.largestBlock()), "all has become one again; seed " + seed);
+        assertNotEquals(Slabs.NONE, slabs.allocate(slabs.largestBlock()), "all has become one again; seed " + seed);
     }
 
     @Test
@@ -78,20 +78,20 @@ final class SlabsTest {
         Slabs slabs = new Slabs(64 << 20);
         List<Long> addresses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            addresses.add(slabs.take(200_000));
+            addresses.add(slabs.allocate(200_000));
         }
         assertTrue(slabs.held() >= 20_000_000);
-        addresses.forEach(slabs::giveBack);
+        addresses.forEach(slabs::release);
         assertEquals(Slabs.MAX_SLAB, slabs.held());
         assertTrue(slabs.close());
-        assertEquals(Slabs.NONE, slabs.take(10), "closed");
+        assertEquals(Slabs.NONE, slabs.allocate(10), "closed");
     }
 
     @Test
     void thereIsNoMoreThanWasSaid() {
         Slabs slabs = new Slabs(1 << 20);
         int count = 0;
-        while (slabs.take(1000) != Slabs.NONE) {
+        while (slabs.allocate(1000) != Slabs.NONE) {
             count++;
         }
         assertTrue(count * 1008L <= 1 << 20);
@@ -101,24 +101,24 @@ final class SlabsTest {
     @Test
     void nothingIsGivenBackTwice() {
         Slabs slabs = new Slabs(1 << 20);
-        long address = slabs.take(100);
-        slabs.take(100);
-        slabs.giveBack(address);
-        assertThrows(IllegalStateException.class, () -> slabs.giveBack(address));
+        long address = slabs.allocate(100);
+        slabs.allocate(100);
+        slabs.release(address);
+        assertThrows(IllegalStateException.class, () -> slabs.release(address));
     }
 
     @Test
     void aBlockOfTheSameSizeIsFoundAgain() {
         Slabs slabs = new Slabs(64 << 20);
         List<Long> addresses = new ArrayList<>();
-        for (long address = slabs.take(65536); address != Slabs.NONE; address = slabs.take(65536)) {
+        for (long address = slabs.allocate(65536); address != Slabs.NONE; address = slabs.allocate(65536)) {
             addresses.add(address);
         }
         for (int i = 0; i < addresses.size(); i += 2) {
-            slabs.giveBack(addresses.get(i));
+            slabs.release(addresses.get(i));
         }
         for (int i = 0; i < addresses.size(); i += 2) {
-            assertNotEquals(Slabs.NONE, slabs.take(65536), "block " + i);
+            assertNotEquals(Slabs.NONE, slabs.allocate(65536), "block " + i);
         }
     }
 }
