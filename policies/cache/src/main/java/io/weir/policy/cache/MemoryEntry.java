@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
-import io.weir.policy.cache.memory.Pieces;
+import io.weir.policy.cache.memory.ChunkedSlabBody;
 import io.weir.policy.cache.memory.RefCounts;
 import io.weir.policy.cache.memory.Slabs;
 import io.weir.protocol.http.ParsedResponse;
@@ -44,10 +44,10 @@ class MemoryEntry extends CacheSlot implements StoredBody {
 
     /** An entry whose body is stored separately. */
     static final class Large extends MemoryEntry {
-        private final Pieces pieces;
+        private final ChunkedSlabBody pieces;
 
         /** @param pieces already retained for this entry */
-        Large(long hash, Memory memory, long address, long checked, Pieces pieces) {
+        Large(long hash, Memory memory, long address, long checked, ChunkedSlabBody pieces) {
             super(hash, memory, address, checked);
             this.pieces = pieces;
         }
@@ -133,7 +133,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         }
         StoredBody body = stored.body();
         boolean large = record.length() + body.length() > memory.slabs().largestBlock() / 4;
-        Pieces pieces = large ? pieces(memory.slabs(), body) : null;
+        ChunkedSlabBody pieces = large ? pieces(memory.slabs(), body) : null;
         if (large && pieces == null) {
             return null;
         }
@@ -150,16 +150,16 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         if (pieces != null) {
             return new Large(hash(key), memory, address, stored.checked(), pieces);
         }
-        Pieces.copy(body, 0, (int) body.length(), slab, Slabs.at(address) + record.length());
+        ChunkedSlabBody.copy(body, 0, (int) body.length(), slab, Slabs.at(address) + record.length());
         return new MemoryEntry(hash(key), memory, address, stored.checked());
     }
 
     /** Shares a body that is already in the slabs, as after a 304. */
-    private static @Nullable Pieces pieces(Slabs slabs, StoredBody body) {
-        if (body instanceof Pieces known && known.isOf(slabs)) {
+    private static @Nullable ChunkedSlabBody pieces(Slabs slabs, StoredBody body) {
+        if (body instanceof ChunkedSlabBody known && known.isOf(slabs)) {
             return known.retain() ? known : null;
         }
-        return Pieces.of(slabs, body);
+        return ChunkedSlabBody.of(slabs, body);
     }
 
     /**

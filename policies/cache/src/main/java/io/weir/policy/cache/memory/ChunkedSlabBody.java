@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * A body too large for one block, stored in equal chunks and a shorter last one. Reference-counted by its creator and
  * senders. Thread-safe after construction.
  */
-public final class Pieces implements StoredBody {
-    private static final AtomicIntegerFieldUpdater<Pieces> HOLDERS =
-            AtomicIntegerFieldUpdater.newUpdater(Pieces.class, "holders");
+public final class ChunkedSlabBody implements StoredBody {
+    private static final AtomicIntegerFieldUpdater<ChunkedSlabBody> HOLDERS =
+            AtomicIntegerFieldUpdater.newUpdater(ChunkedSlabBody.class, "holders");
     /** The amount written to a connection at a time; several fit in a slab. */
     private static final int PIECE = 64 * 1024;
 
@@ -25,7 +25,7 @@ public final class Pieces implements StoredBody {
     @SuppressWarnings("UnusedVariable") // accessed through HOLDERS
     private volatile int holders = 1;
 
-    private Pieces(Slabs slabs, int pieceBytes, long[] blocks, long length) {
+    private ChunkedSlabBody(Slabs slabs, int pieceBytes, long[] blocks, long length) {
         this.slabs = slabs;
         this.pieceBytes = pieceBytes;
         this.blocks = blocks;
@@ -33,7 +33,7 @@ public final class Pieces implements StoredBody {
     }
 
     /** Copies {@code body}, which must be retained. Null if memory is full. */
-    public static @Nullable Pieces of(Slabs slabs, StoredBody body) {
+    public static @Nullable ChunkedSlabBody of(Slabs slabs, StoredBody body) {
         int piece = Math.min(PIECE, slabs.largestBlock() / OF_A_SLAB & -16);
         int count = (int) ((body.length() + piece - 1) / piece);
         long[] blocks = new long[count];
@@ -46,7 +46,7 @@ public final class Pieces implements StoredBody {
             }
             copy(body, (long) i * piece, part, slabs.slab(blocks[i]), Slabs.at(blocks[i]));
         }
-        return new Pieces(slabs, piece, blocks, body.length());
+        return new ChunkedSlabBody(slabs, piece, blocks, body.length());
     }
 
     /** Copies a part of a body. */
