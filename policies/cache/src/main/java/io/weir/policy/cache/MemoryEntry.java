@@ -4,7 +4,7 @@ import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.memory.ChunkedSlabBody;
 import io.weir.policy.cache.memory.RefCounts;
-import io.weir.policy.cache.memory.Slabs;
+import io.weir.policy.cache.memory.SlabAllocator;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
     }
 
     int at() {
-        return Slabs.at(address);
+        return SlabAllocator.at(address);
     }
 
     /** Decodes the record. The entry must be retained. */
@@ -123,7 +123,7 @@ class MemoryEntry extends CacheSlot implements StoredBody {
     void cleared() {}
 
     /** The storage of one cache's entries. */
-    record Memory(Slabs slabs, RouteIds routes) {}
+    record Memory(SlabAllocator slabs, RouteIds routes) {}
 
     /** Null if memory is full or the response cannot be encoded. */
     static @Nullable MemoryEntry of(Memory memory, String key, CachedResponse stored) {
@@ -139,23 +139,23 @@ class MemoryEntry extends CacheSlot implements StoredBody {
         }
         int bytes = record.length() + (large ? 0 : (int) body.length());
         long address = memory.slabs().allocate(bytes);
-        if (address == Slabs.NONE) {
+        if (address == SlabAllocator.NONE) {
             if (pieces != null) {
                 pieces.release();
             }
             return null;
         }
         ByteBuffer slab = memory.slabs().slab(address);
-        record.write(slab, Slabs.at(address), large ? 0 : (int) body.length());
+        record.write(slab, SlabAllocator.at(address), large ? 0 : (int) body.length());
         if (pieces != null) {
             return new Large(hash(key), memory, address, stored.checked(), pieces);
         }
-        ChunkedSlabBody.copy(body, 0, (int) body.length(), slab, Slabs.at(address) + record.length());
+        ChunkedSlabBody.copy(body, 0, (int) body.length(), slab, SlabAllocator.at(address) + record.length());
         return new MemoryEntry(hash(key), memory, address, stored.checked());
     }
 
     /** Shares a body that is already in the slabs, as after a 304. */
-    private static @Nullable ChunkedSlabBody pieces(Slabs slabs, StoredBody body) {
+    private static @Nullable ChunkedSlabBody pieces(SlabAllocator slabs, StoredBody body) {
         if (body instanceof ChunkedSlabBody known && known.isOf(slabs)) {
             return known.retain() ? known : null;
         }

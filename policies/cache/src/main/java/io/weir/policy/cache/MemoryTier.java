@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import io.weir.policy.cache.MemoryEntry.EntryBytes;
 import io.weir.policy.cache.MemoryEntry.RouteIds;
-import io.weir.policy.cache.memory.Slabs;
+import io.weir.policy.cache.memory.SlabAllocator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,7 +30,7 @@ final class MemoryTier {
 
     MemoryTier(long most, CacheStats figures) {
         this.stats = figures;
-        memory = new MemoryEntry.Memory(new Slabs(most), new RouteIds());
+        memory = new MemoryEntry.Memory(new SlabAllocator(most), new RouteIds());
         decoded = new Decoded(most);
         slots = Caffeine.newBuilder()
                 .maximumWeight(most - most / LEFT_FREE)

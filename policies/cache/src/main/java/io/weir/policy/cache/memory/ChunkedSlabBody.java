@@ -17,7 +17,7 @@ public final class ChunkedSlabBody implements StoredBody {
 
     private static final int OF_A_SLAB = 4;
 
-    private final Slabs slabs;
+    private final SlabAllocator slabs;
     private final int pieceBytes;
     private final long[] blocks;
     private final long length;
@@ -25,7 +25,7 @@ public final class ChunkedSlabBody implements StoredBody {
     @SuppressWarnings("UnusedVariable") // accessed through HOLDERS
     private volatile int holders = 1;
 
-    private ChunkedSlabBody(Slabs slabs, int pieceBytes, long[] blocks, long length) {
+    private ChunkedSlabBody(SlabAllocator slabs, int pieceBytes, long[] blocks, long length) {
         this.slabs = slabs;
         this.pieceBytes = pieceBytes;
         this.blocks = blocks;
@@ -33,18 +33,18 @@ public final class ChunkedSlabBody implements StoredBody {
     }
 
     /** Copies {@code body}, which must be retained. Null if memory is full. */
-    public static @Nullable ChunkedSlabBody of(Slabs slabs, StoredBody body) {
+    public static @Nullable ChunkedSlabBody of(SlabAllocator slabs, StoredBody body) {
         int piece = Math.min(PIECE, slabs.largestBlock() / OF_A_SLAB & -16);
         int count = (int) ((body.length() + piece - 1) / piece);
         long[] blocks = new long[count];
         for (int i = 0; i < count; i++) {
             int part = (int) Math.min(piece, body.length() - (long) i * piece);
             blocks[i] = slabs.allocate(part);
-            if (blocks[i] == Slabs.NONE) {
+            if (blocks[i] == SlabAllocator.NONE) {
                 giveBack(slabs, blocks, i);
                 return null;
             }
-            copy(body, (long) i * piece, part, slabs.slab(blocks[i]), Slabs.at(blocks[i]));
+            copy(body, (long) i * piece, part, slabs.slab(blocks[i]), SlabAllocator.at(blocks[i]));
         }
         return new ChunkedSlabBody(slabs, piece, blocks, body.length());
     }
@@ -59,7 +59,7 @@ public final class ChunkedSlabBody implements StoredBody {
         }
     }
 
-    private static void giveBack(Slabs slabs, long[] blocks, int count) {
+    private static void giveBack(SlabAllocator slabs, long[] blocks, int count) {
         for (int i = 0; i < count; i++) {
             slabs.release(blocks[i]);
         }
@@ -68,7 +68,7 @@ public final class ChunkedSlabBody implements StoredBody {
     /** The slab memory it occupies. */
     public long taken() {
         long last = length - (long) pieceBytes * (blocks.length - 1);
-        return (long) Slabs.blockSize(pieceBytes) * (blocks.length - 1) + Slabs.blockSize((int) last);
+        return (long) SlabAllocator.blockSize(pieceBytes) * (blocks.length - 1) + SlabAllocator.blockSize((int) last);
     }
 
     @Override
@@ -81,7 +81,7 @@ public final class ChunkedSlabBody implements StoredBody {
         int piece = (int) (position / pieceBytes);
         int offset = (int) (position % pieceBytes);
         int there = (int) Math.min(pieceBytes - offset, length - position);
-        return slabs.slab(blocks[piece]).slice(Slabs.at(blocks[piece]) + offset, Math.min(most, there));
+        return slabs.slab(blocks[piece]).slice(SlabAllocator.at(blocks[piece]) + offset, Math.min(most, there));
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class ChunkedSlabBody implements StoredBody {
     }
 
     /** Whether it lives in these slabs and can be shared without copying. */
-    public boolean isOf(Slabs of) {
+    public boolean isOf(SlabAllocator of) {
         return slabs == of;
     }
 }

@@ -1,9 +1,9 @@
 package io.weir.policy.cache.memory;
 
-import static io.weir.policy.cache.memory.Slabs.NONE;
-import static io.weir.policy.cache.memory.Slabs.at;
+import static io.weir.policy.cache.memory.SlabAllocator.NONE;
+import static io.weir.policy.cache.memory.SlabAllocator.at;
 
-import io.weir.policy.cache.memory.Slabs.Block;
+import io.weir.policy.cache.memory.SlabAllocator.Block;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -15,12 +15,12 @@ final class FreeBlocks {
     /** Blocks to try in the request's own size class before moving to one that always fits. */
     private static final int TRIES = 8;
 
-    private final Slabs slabs;
+    private final SlabAllocator slabs;
     private final long[] heads = new long[POWERS * PARTS];
     private final int[] parts = new int[POWERS];
     private int powers;
 
-    FreeBlocks(Slabs slabs) {
+    FreeBlocks(SlabAllocator slabs) {
         this.slabs = slabs;
         Arrays.fill(heads, NONE);
     }
@@ -36,7 +36,7 @@ final class FreeBlocks {
         return power * PARTS + (size >>> power - PART_BITS) - PARTS;
     }
 
-    /** A block of at least that size, still in its list; {@link Slabs#NONE}: there is none. */
+    /** A block of at least that size, still in its list; {@link SlabAllocator#NONE}: there is none. */
     long find(int size) {
         int list = list(size);
         long block = heads[list];

@@ -1,4 +1,4 @@
-/** Off-heap cache memory: slabs, blocks and multi-block bodies. Start with {@code Slabs}. */
+/** Off-heap cache memory: slabs, blocks and multi-block bodies. Start with {@code SlabAllocator}. */
 @NullMarked
 package io.weir.policy.cache.memory;
 

@@ -13,22 +13,22 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-final class SlabsTest {
+final class SlabAllocatorTest {
     private record Taken(int bytes, byte filling) {}
 
-    private static void fill(Slabs slabs, long address, Taken taken) {
+    private static void fill(SlabAllocator slabs, long address, Taken taken) {
         for (int i = 0; i < taken.bytes; i++) {
-            slabs.slab(address).put(Slabs.at(address) + i, taken.filling);
+            slabs.slab(address).put(SlabAllocator.at(address) + i, taken.filling);
         }
     }
 
-    private static void check(Slabs slabs, long address, Taken taken, String seed) {
+    private static void check(SlabAllocator slabs, long address, Taken taken, String seed) {
         for (int i = 0; i < taken.bytes; i++) {
-            assertEquals(taken.filling, slabs.slab(address).get(Slabs.at(address) + i), seed);
+            assertEquals(taken.filling, slabs.slab(address).get(SlabAllocator.at(address) + i), seed);
         }
     }
 
-    private static int size(Random random, Slabs slabs) {
+    private static int size(Random random, SlabAllocator slabs) {
         int most = random.nextInt(10) == 0 ? slabs.largestBlock() : 600;
         return 1 + random.nextInt(most);
     }
@@ -38,7 +38,7 @@ final class SlabsTest {
     void blocksKeepWhatIsWrittenToThem() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        Slabs slabs = new Slabs(1 << 20);
+        SlabAllocator slabs = new SlabAllocator(1 << 20);
         Map<Long, Taken> model = new HashMap<>();
         List<Long> addresses = new ArrayList<>();
         int refused = 0;
@@ -47,7 +47,7 @@ final class SlabsTest {
             if (takes) {
                 Taken taken = new Taken(size(random, slabs), (byte) step);
                 long address = slabs.allocate(taken.bytes);
-                if (address == Slabs.NONE) {
+                if (address == SlabAllocator.NONE) {
                     refused++;
                     continue;
                 }
@@ -70,28 +70,29 @@ final class SlabsTest {
         }
         assertTrue(refused > 0, "it was full at times; seed " + seed);
         assertEquals(0, slabs.used());
-        assertNotEquals(Slabs.NONE, slabs.allocate(slabs.largestBlock()), "all has become one again; seed " + seed);
+        assertNotEquals(
+                SlabAllocator.NONE, slabs.allocate(slabs.largestBlock()), "all has become one again; seed " + seed);
     }
 
     @Test
     void slabsThatNobodyNeedsGoBackButForOne() {
-        Slabs slabs = new Slabs(64 << 20);
+        SlabAllocator slabs = new SlabAllocator(64 << 20);
         List<Long> addresses = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             addresses.add(slabs.allocate(200_000));
         }
         assertTrue(slabs.held() >= 20_000_000);
         addresses.forEach(slabs::release);
-        assertEquals(Slabs.MAX_SLAB, slabs.held());
+        assertEquals(SlabAllocator.MAX_SLAB, slabs.held());
         assertTrue(slabs.close());
-        assertEquals(Slabs.NONE, slabs.allocate(10), "closed");
+        assertEquals(SlabAllocator.NONE, slabs.allocate(10), "closed");
     }
 
     @Test
     void thereIsNoMoreThanWasSaid() {
-        Slabs slabs = new Slabs(1 << 20);
+        SlabAllocator slabs = new SlabAllocator(1 << 20);
         int count = 0;
-        while (slabs.allocate(1000) != Slabs.NONE) {
+        while (slabs.allocate(1000) != SlabAllocator.NONE) {
             count++;
         }
         assertTrue(count * 1008L <= 1 << 20);
@@ -100,7 +101,7 @@ final class SlabsTest {
 
     @Test
     void nothingIsGivenBackTwice() {
-        Slabs slabs = new Slabs(1 << 20);
+        SlabAllocator slabs = new SlabAllocator(1 << 20);
         long address = slabs.allocate(100);
         slabs.allocate(100);
         slabs.release(address);
@@ -109,16 +110,16 @@ final class SlabsTest {
 
     @Test
     void aBlockOfTheSameSizeIsFoundAgain() {
-        Slabs slabs = new Slabs(64 << 20);
+        SlabAllocator slabs = new SlabAllocator(64 << 20);
         List<Long> addresses = new ArrayList<>();
-        for (long address = slabs.allocate(65536); address != Slabs.NONE; address = slabs.allocate(65536)) {
+        for (long address = slabs.allocate(65536); address != SlabAllocator.NONE; address = slabs.allocate(65536)) {
             addresses.add(address);
         }
         for (int i = 0; i < addresses.size(); i += 2) {
             slabs.release(addresses.get(i));
         }
         for (int i = 0; i < addresses.size(); i += 2) {
-            assertNotEquals(Slabs.NONE, slabs.allocate(65536), "block " + i);
+            assertNotEquals(SlabAllocator.NONE, slabs.allocate(65536), "block " + i);
         }
     }
 }

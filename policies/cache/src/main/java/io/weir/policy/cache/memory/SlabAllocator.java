@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
  * <p>An address consists of the slab number and the payload offset. Allocating and freeing take a lock for some tens of
  * instructions; reading does not. Thread-safe.
  */
-public final class Slabs {
+public final class SlabAllocator {
     /** No block. */
     public static final long NONE = -1;
 
     static final int MAX_SLAB = 2 << 20;
     private static final int MIN_SLAB = 16 << 10;
     private static final int SLABS_AT_LEAST = 4;
-    private static final Logger LOG = LoggerFactory.getLogger(Slabs.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SlabAllocator.class);
 
     private final int slabBytes;
     private final int mostSlabs;
@@ -36,7 +36,7 @@ public final class Slabs {
     private long used;
 
     /** @param most the total capacity in bytes; at least 64 KiB */
-    public Slabs(long most) {
+    public SlabAllocator(long most) {
         slabBytes = (int) Math.max(MIN_SLAB, Math.min(MAX_SLAB, most / SLABS_AT_LEAST & -1024));
         mostSlabs = (int) Math.min(Integer.MAX_VALUE / 2, Math.max(1, most / slabBytes));
     }
