@@ -13,11 +13,11 @@ import java.util.Optional;
  * {@code *}. Without it, {@code identity} is acceptable but ranks below any listed coding.
  */
 public final class AcceptEncoding {
-    private static final int UNSAID = QualityValue.MALFORMED;
+    private static final int UNSPECIFIED = QualityValue.MALFORMED;
 
     private final Map<ContentCoding, Integer> weights = new EnumMap<>(ContentCoding.class);
-    private int identity = UNSAID;
-    private int others = UNSAID;
+    private int identity = UNSPECIFIED;
+    private int others = UNSPECIFIED;
 
     private AcceptEncoding() {}
 
@@ -41,7 +41,7 @@ public final class AcceptEncoding {
                 .strip()
                 .toLowerCase(Locale.ROOT);
         int weight = semicolon < 0 ? QualityValue.MAX : weight(element.substring(semicolon + 1));
-        if (weight == UNSAID) {
+        if (weight == UNSPECIFIED) {
             return; // ignore malformed elements
         }
         if (token.equals("*")) {
@@ -57,14 +57,14 @@ public final class AcceptEncoding {
     private static int weight(String parameter) {
         String text = parameter.strip();
         if (!text.startsWith("q=") && !text.startsWith("Q=")) {
-            return UNSAID;
+            return UNSPECIFIED;
         }
         return QualityValue.parse(text.substring(2).strip());
     }
 
     private Optional<ContentCoding> best(List<ContentCoding> offered) {
         ContentCoding best = null;
-        int most = identity == UNSAID ? 0 : identity;
+        int most = identity == UNSPECIFIED ? 0 : identity;
         for (ContentCoding coding : offered) {
             int weight = weights.getOrDefault(coding, others);
             boolean better = best == null ? weight >= most && weight > 0 : weight > most;

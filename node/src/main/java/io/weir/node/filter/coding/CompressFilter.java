@@ -28,9 +28,9 @@ public final class CompressFilter implements Filter {
     private static final FieldName IF_MATCH = FieldName.of("if-match");
 
     /** Active compressors per loop. Each takes up to 1.5 MiB, and event streams can last for hours. */
-    private static final int MAX_AT_WORK = 256;
+    private static final int MAX_ACTIVE = 256;
 
-    private static final FastThreadLocal<int[]> AT_WORK = new FastThreadLocal<>() {
+    private static final FastThreadLocal<int[]> ACTIVE = new FastThreadLocal<>() {
         @Override
         protected int[] initialValue() {
             return new int[1];
@@ -94,18 +94,18 @@ public final class CompressFilter implements Filter {
 
     /** Called when a compressor from {@link #compressor} is closed. */
     void ended() {
-        AT_WORK.get()[0]--;
+        ACTIVE.get()[0]--;
     }
 
-    long leastBytes() {
+    long minBytes() {
         return policy.leastBytes();
     }
 
     /** Null if this loop has reached its limit of active compressors. */
     @Nullable
     Compressor compressor(ContentCoding coding) {
-        int[] count = AT_WORK.get();
-        if (count[0] == MAX_AT_WORK) {
+        int[] count = ACTIVE.get();
+        if (count[0] == MAX_ACTIVE) {
             return null;
         }
         Compressor begun = Codings.compressor(coding, policy.levels().getOrDefault(coding, coding.defaultLevel()));
@@ -129,8 +129,8 @@ public final class CompressFilter implements Filter {
         private byte[] data = NOTHING;
         private int position;
         private long left = -1;
-        private long given;
-        private long said;
+        private long bytesIn;
+        private long bytesOut;
 
         CompressedAnswer(
                 CompressFilter filter, Optional<ContentCoding> coding, boolean isHead, FilterContext exchange) {
@@ -140,8 +140,8 @@ public final class CompressFilter implements Filter {
             this.exchange = exchange;
         }
 
-        private void say(byte[] coded, Answer to) {
-            said += coded.length;
+        private void emit(byte[] coded, Answer to) {
+            bytesOut += coded.length;
             to.body(coded);
         }
 
@@ -157,7 +157,10 @@ public final class CompressFilter implements Filter {
                         (coding.isPresent() ? lines.weakTag() : lines)
                                 .vary(ACCEPT_ENCODING)
                                 .bytes());
-            } else if (status == 204 || status == 101 || !isFit(lines) || length >= 0 && length < filter.leastBytes()) {
+            } else if (status == 204
+                    || status == 101
+                    || !isCompressible(lines)
+                    || length >= 0 && length < filter.minBytes()) {
                 to.asIs(status, lines.bytes());
             } else if (status == 206 || coding.isEmpty()) {
                 to.asIs(status, lines.vary(ACCEPT_ENCODING).bytes());
@@ -167,7 +170,7 @@ public final class CompressFilter implements Filter {
         }
 
         /** Some responses must not be transformed (RFC 9110 §7.7, RFC 9111 §5.2.2.6). */
-        private boolean isFit(AnswerLines lines) {
+        private boolean isCompressible(AnswerLines lines) {
             String type = lines.value("content-type");
             String coded = lines.joined("content-encoding");
             boolean plain = coded == null || coded.isBlank() || coded.equalsIgnoreCase("identity");
@@ -201,7 +204,7 @@ public final class CompressFilter implements Filter {
         public void onEnd(byte[] lines, Answer to) {
             Compressor known = compressor;
             if (known != null) {
-                known.finish(coded -> say(coded, to));
+                known.finish(coded -> emit(coded, to));
             }
             to.end(lines);
         }
@@ -213,8 +216,8 @@ public final class CompressFilter implements Filter {
                 return false;
             }
             int length = Math.min(Compressor.PIECE, data.length - position);
-            known.add(data, position, length, coded -> say(coded, to));
-            given += length;
+            known.add(data, position, length, coded -> emit(coded, to));
+            bytesIn += length;
             position += length;
             left -= left < 0 ? 0 : length;
             if (position < data.length) {
@@ -223,7 +226,7 @@ public final class CompressFilter implements Filter {
             data = NOTHING;
             position = 0;
             if (left != 0) { // otherwise the end follows and flushes everything
-                known.flush(coded -> say(coded, to));
+                known.flush(coded -> emit(coded, to));
             }
             return false;
         }
@@ -235,7 +238,7 @@ public final class CompressFilter implements Filter {
             if (known != null) {
                 known.close();
                 filter.ended();
-                coding.ifPresent(chosen -> exchange.log().compression(chosen.token(), given, said));
+                coding.ifPresent(chosen -> exchange.log().compression(chosen.token(), bytesIn, bytesOut));
             }
         }
     }

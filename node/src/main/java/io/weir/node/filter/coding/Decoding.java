@@ -6,7 +6,7 @@ import com.github.luben.zstd.ZstdException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.weir.config.model.ContentCoding;
-import io.weir.node.filter.coding.Decompressor.BadCoding;
+import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,7 +25,7 @@ final class Decoding implements AutoCloseable {
     private static final byte[] NOTHING = {};
 
     /** Output below this size is exempt from the ratio limit. */
-    private static final long FREE = 64 * 1024;
+    private static final long RATIO_EXEMPT_BYTES = 64 * 1024;
 
     /** In decoding order, the reverse of the order applied. */
     private final List<Decompressor> steps = new ArrayList<>(2);
@@ -56,22 +56,22 @@ final class Decoding implements AutoCloseable {
     }
 
     /** Supplies more input once {@link #next} is exhausted. */
-    void give(byte[] more) {
+    void feed(byte[] more) {
         given += more.length;
         data = more;
     }
 
     /** The next output chunk; empty when the input is used up. */
-    byte[] next() throws BadCoding, TooLarge {
+    byte[] next() throws ContentCodingException, TooLarge {
         return next(steps.size() - 1);
     }
 
-    private byte[] next(int step) throws BadCoding, TooLarge {
+    private byte[] next(int step) throws ContentCodingException, TooLarge {
         while (true) {
             byte[] piece = steps.get(step).next();
             if (piece.length > 0) {
                 made[step] += piece.length;
-                boolean swells = mostRatio > 0 && made[step] > FREE && made[step] / mostRatio >= given;
+                boolean swells = mostRatio > 0 && made[step] > RATIO_EXEMPT_BYTES && made[step] / mostRatio >= given;
                 if (made[step] > mostBytes || swells) {
                     throw new TooLarge();
                 }
@@ -84,15 +84,15 @@ final class Decoding implements AutoCloseable {
             if (more.length == 0) {
                 return NOTHING;
             }
-            steps.get(step).give(more);
+            steps.get(step).feed(more);
         }
     }
 
     /** Checks that the input was complete. */
-    void finish() throws BadCoding {
+    void finish() throws ContentCodingException {
         for (Decompressor step : steps) {
             if (!step.isComplete()) {
-                throw new BadCoding("is truncated");
+                throw new ContentCodingException("is truncated");
             }
         }
     }
@@ -122,13 +122,13 @@ final class Decoding implements AutoCloseable {
         }
 
         @Override
-        public void give(byte[] more) {
+        public void feed(byte[] more) {
             data = more;
             position = 0;
         }
 
         @Override
-        public byte[] next() throws BadCoding {
+        public byte[] next() throws ContentCodingException {
             while (true) {
                 if (decoder.hasOutput()) {
                     ByteBuffer part = decoder.pull(PIECE);
@@ -138,10 +138,10 @@ final class Decoding implements AutoCloseable {
                     return piece;
                 }
                 switch (decoder.getStatus()) {
-                    case ERROR -> throw new BadCoding("is not valid brotli");
+                    case ERROR -> throw new ContentCodingException("is not valid brotli");
                     case DONE -> {
                         if (position < data.length) {
-                            throw new BadCoding("has trailing data");
+                            throw new ContentCodingException("has trailing data");
                         }
                         return NOTHING;
                     }
@@ -190,7 +190,7 @@ final class Decoding implements AutoCloseable {
         private @Nullable Inflater inflater;
 
         @Override
-        public void give(byte[] more) {
+        public void feed(byte[] more) {
             byte[] all = more;
             if (data.length > 0) { // one byte was not enough to detect the format
                 all = Arrays.copyOf(data, data.length + more.length);
@@ -214,7 +214,7 @@ final class Decoding implements AutoCloseable {
         }
 
         @Override
-        public byte[] next() throws BadCoding {
+        public byte[] next() throws ContentCodingException {
             Inflater known = inflater;
             if (known == null) {
                 return NOTHING;
@@ -222,14 +222,14 @@ final class Decoding implements AutoCloseable {
             try {
                 int length = known.inflate(scratch);
                 if (known.finished() && known.getRemaining() > 0) {
-                    throw new BadCoding("has trailing data");
+                    throw new ContentCodingException("has trailing data");
                 }
                 if (known.needsDictionary()) {
-                    throw new BadCoding("needs a dictionary");
+                    throw new ContentCodingException("needs a dictionary");
                 }
                 return length == 0 ? NOTHING : Arrays.copyOf(scratch, length);
             } catch (DataFormatException e) {
-                throw new BadCoding("is not valid deflate: " + e.getMessage());
+                throw new ContentCodingException("is not valid deflate: " + e.getMessage());
             }
         }
 
@@ -272,13 +272,13 @@ final class Decoding implements AutoCloseable {
         }
 
         @Override
-        public void give(byte[] bytes) {
+        public void feed(byte[] bytes) {
             data = bytes;
             position = 0;
         }
 
         @Override
-        public byte[] next() throws BadCoding {
+        public byte[] next() throws ContentCodingException {
             while (true) {
                 if (!in.hasRemaining() && position < data.length) {
                     int length = Math.min(INPUT, data.length - position);
@@ -296,7 +296,7 @@ final class Decoding implements AutoCloseable {
             }
         }
 
-        private byte[] decode() throws BadCoding {
+        private byte[] decode() throws ContentCodingException {
             try {
                 out.clear();
                 betweenFrames = context.decompressDirectByteBufferStream(out, in);
@@ -306,7 +306,7 @@ final class Decoding implements AutoCloseable {
                 out.get(piece);
                 return piece;
             } catch (ZstdException e) {
-                throw new BadCoding("is not valid zstd: " + e.getMessage());
+                throw new ContentCodingException("is not valid zstd: " + e.getMessage());
             }
         }
 

@@ -2,7 +2,7 @@ package io.weir.node.filter.coding;
 
 import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.ContentCoding;
-import io.weir.node.filter.coding.Decompressor.BadCoding;
+import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestTranslation;
@@ -80,7 +80,7 @@ public final class DecompressFilter implements Filter {
             if (given > mostBytes) {
                 to.refuse(TOO_LARGE);
             } else {
-                decoding.give(data);
+                decoding.feed(data);
             }
         }
 
@@ -90,7 +90,7 @@ public final class DecompressFilter implements Filter {
                 byte[] piece = decoding.next();
                 to.body(piece);
                 return piece.length > 0;
-            } catch (BadCoding e) {
+            } catch (ContentCodingException e) {
                 to.refuse(malformed(e));
             } catch (Decoding.TooLarge e) {
                 to.refuse(TOO_LARGE);
@@ -106,12 +106,12 @@ public final class DecompressFilter implements Filter {
                     decoding.finish();
                 }
                 to.end();
-            } catch (BadCoding e) {
+            } catch (ContentCodingException e) {
                 to.refuse(malformed(e));
             }
         }
 
-        private static Problem malformed(BadCoding why) {
+        private static Problem malformed(ContentCodingException why) {
             return MALFORMED.withDetail("It " + why.getMessage() + ".");
         }
 

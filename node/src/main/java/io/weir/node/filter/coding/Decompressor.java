@@ -6,10 +6,10 @@ interface Decompressor extends AutoCloseable {
     int PIECE = 32 * 1024;
 
     /** Supplies more input once {@link #next} is exhausted. */
-    void give(byte[] data);
+    void feed(byte[] data);
 
     /** The next output chunk; empty if more input is needed. */
-    byte[] next() throws BadCoding;
+    byte[] next() throws ContentCodingException;
 
     /** Whether the input so far is a complete stream. */
     boolean isComplete();
@@ -18,11 +18,11 @@ interface Decompressor extends AutoCloseable {
     void close();
 
     /** The body is not valid in its declared content coding. */
-    final class BadCoding extends Exception {
+    final class ContentCodingException extends Exception {
         private static final long serialVersionUID = 1;
 
         /** @param what completes a sentence that starts with "the body" */
-        BadCoding(String what) {
+        ContentCodingException(String what) {
             super(what);
         }
     }

@@ -1,6 +1,6 @@
 package io.weir.node.filter.coding;
 
-import io.weir.node.filter.coding.Decompressor.BadCoding;
+import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import java.util.Arrays;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
@@ -20,14 +20,14 @@ final class GzipDecompressor implements Decompressor {
     private final byte[] scratch = new byte[PIECE];
     private byte[] data = NOTHING;
     private int position;
-    private At at = At.HEAD;
+    private GzipState at = GzipState.HEAD;
     private int count;
     private int flags;
     private long number;
     private boolean any;
 
     /** Parser states, in stream order. */
-    private enum At {
+    private enum GzipState {
         HEAD,
         EXTRA_LENGTH,
         EXTRA_DATA,
@@ -40,22 +40,22 @@ final class GzipDecompressor implements Decompressor {
     }
 
     @Override
-    public void give(byte[] more) {
+    public void feed(byte[] more) {
         data = more;
         position = 0;
     }
 
     @Override
     public boolean isComplete() {
-        return any && at == At.HEAD && count == 0 && position == data.length;
+        return any && at == GzipState.HEAD && count == 0 && position == data.length;
     }
 
     @Override
-    public byte[] next() throws BadCoding {
-        while (position < data.length || at == At.DATA) {
-            if (at == At.DATA) {
+    public byte[] next() throws ContentCodingException {
+        while (position < data.length || at == GzipState.DATA) {
+            if (at == GzipState.DATA) {
                 byte[] piece = inflate();
-                if (piece.length > 0 || at == At.DATA) {
+                if (piece.length > 0 || at == GzipState.DATA) {
                     return piece;
                 }
             } else {
@@ -65,37 +65,37 @@ final class GzipDecompressor implements Decompressor {
         return NOTHING;
     }
 
-    private byte[] inflate() throws BadCoding {
+    private byte[] inflate() throws ContentCodingException {
         try {
             inflater.setInput(data, position, data.length - position);
             int length = inflater.inflate(scratch);
             position = data.length - inflater.getRemaining();
             sum.update(scratch, 0, length);
             if (inflater.finished()) {
-                go(At.SUM);
+                go(GzipState.SUM);
             } else if (inflater.needsDictionary()) {
-                throw new BadCoding("needs a dictionary");
+                throw new ContentCodingException("needs a dictionary");
             }
             return length == 0 ? NOTHING : Arrays.copyOf(scratch, length);
         } catch (DataFormatException e) {
-            throw new BadCoding("is not valid gzip: " + e.getMessage());
+            throw new ContentCodingException("is not valid gzip: " + e.getMessage());
         }
     }
 
-    private void go(At next) {
+    private void go(GzipState next) {
         at = next;
         count = 0;
         number = 0;
     }
 
-    private void take(int b) throws BadCoding {
+    private void take(int b) throws ContentCodingException {
         switch (at) {
             case HEAD -> head(b);
             case EXTRA_LENGTH -> {
                 little(b);
                 if (count == 2) {
                     count = (int) number;
-                    at = At.EXTRA_DATA;
+                    at = GzipState.EXTRA_DATA;
                     skipEmpty();
                 }
             }
@@ -105,7 +105,7 @@ final class GzipDecompressor implements Decompressor {
             }
             case NAME, COMMENT -> {
                 if (b == 0) {
-                    begin(at == At.NAME ? COMMENT : HEAD_SUM);
+                    begin(at == GzipState.NAME ? COMMENT : HEAD_SUM);
                 }
             }
             case HEAD_SUM -> {
@@ -117,7 +117,7 @@ final class GzipDecompressor implements Decompressor {
                 little(b);
                 if (count == 4) {
                     check(number == sum.getValue());
-                    go(At.LENGTH);
+                    go(GzipState.LENGTH);
                 }
             }
             case LENGTH -> {
@@ -127,7 +127,7 @@ final class GzipDecompressor implements Decompressor {
                     any = true;
                     inflater.reset();
                     sum.reset();
-                    go(At.HEAD);
+                    go(GzipState.HEAD);
                 }
             }
             case DATA -> throw new IllegalStateException("compressed data is handled by the inflater");
@@ -139,13 +139,13 @@ final class GzipDecompressor implements Decompressor {
         count++;
     }
 
-    private void check(boolean good) throws BadCoding {
+    private void check(boolean good) throws ContentCodingException {
         if (!good) {
-            throw new BadCoding("does not match its checksum");
+            throw new ContentCodingException("does not match its checksum");
         }
     }
 
-    private void head(int b) throws BadCoding {
+    private void head(int b) throws ContentCodingException {
         boolean good =
                 switch (count) {
                     case 0 -> b == 0x1f;
@@ -155,7 +155,7 @@ final class GzipDecompressor implements Decompressor {
                     default -> true;
                 };
         if (!good) {
-            throw new BadCoding(any ? "has trailing data" : "is not valid gzip");
+            throw new ContentCodingException(any ? "has trailing data" : "is not valid gzip");
         }
         flags = count == 3 ? b : flags;
         if (++count == 10) {
@@ -172,15 +172,15 @@ final class GzipDecompressor implements Decompressor {
     /** Advances to the next optional part that is present, starting at {@code flag}. */
     private void begin(int flag) {
         if (flag == EXTRA && (flags & EXTRA) != 0) {
-            go(At.EXTRA_LENGTH);
+            go(GzipState.EXTRA_LENGTH);
         } else if ((flag == EXTRA || flag == NAME) && (flags & NAME) != 0) {
-            go(At.NAME);
+            go(GzipState.NAME);
         } else if (flag != HEAD_SUM && flag != 0 && (flags & COMMENT) != 0) {
-            go(At.COMMENT);
+            go(GzipState.COMMENT);
         } else if (flag != 0 && (flags & HEAD_SUM) != 0) {
-            go(At.HEAD_SUM);
+            go(GzipState.HEAD_SUM);
         } else {
-            go(At.DATA);
+            go(GzipState.DATA);
         }
     }
 

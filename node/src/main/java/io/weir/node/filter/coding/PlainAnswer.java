@@ -1,7 +1,7 @@
 package io.weir.node.filter.coding;
 
 import io.weir.config.model.ContentCoding;
-import io.weir.node.filter.coding.Decompressor.BadCoding;
+import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;
@@ -54,7 +54,7 @@ public final class PlainAnswer implements AnswerTranslation {
     public void onData(byte[] data, Answer to) {
         Decoding known = decoding;
         if (known != null) {
-            known.give(data);
+            known.feed(data);
         }
     }
 
@@ -68,7 +68,7 @@ public final class PlainAnswer implements AnswerTranslation {
             byte[] piece = known.next();
             to.body(piece);
             return piece.length > 0;
-        } catch (BadCoding | Decoding.TooLarge e) {
+        } catch (ContentCodingException | Decoding.TooLarge e) {
             to.cut();
             return false;
         }
@@ -82,7 +82,7 @@ public final class PlainAnswer implements AnswerTranslation {
                 known.finish();
             }
             to.end(trailers);
-        } catch (BadCoding e) {
+        } catch (ContentCodingException e) {
             to.cut();
         }
     }

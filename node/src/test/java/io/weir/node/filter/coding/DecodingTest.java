@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.model.ContentCoding;
-import io.weir.node.filter.coding.Decompressor.BadCoding;
+import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -20,11 +20,11 @@ final class DecodingTest {
     private static final byte[] NOTHING = {};
 
     private static byte[] decoded(List<ContentCoding> codings, long most, int ratio, byte[]... pieces)
-            throws BadCoding, Decoding.TooLarge {
+            throws ContentCodingException, Decoding.TooLarge {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try (Decoding decoding = new Decoding(codings, most, ratio)) {
             for (byte[] piece : pieces) {
-                decoding.give(piece);
+                decoding.feed(piece);
                 for (byte[] out = decoding.next(); out.length > 0; out = decoding.next()) {
                     assertThat(out).hasSizeLessThanOrEqualTo(Decompressor.PIECE);
                     all.writeBytes(out);
@@ -35,7 +35,8 @@ final class DecodingTest {
         return all.toByteArray();
     }
 
-    private static byte[] decoded(ContentCoding coding, byte[]... pieces) throws BadCoding, Decoding.TooLarge {
+    private static byte[] decoded(ContentCoding coding, byte[]... pieces)
+            throws ContentCodingException, Decoding.TooLarge {
         return decoded(List.of(coding), Long.MAX_VALUE, 0, pieces);
     }
 
@@ -110,7 +111,7 @@ final class DecodingTest {
             byte[] part = Arrays.copyOf(whole, length);
             assertThatThrownBy(() -> decoded(coding, part))
                     .as("%d of %d", part.length, whole.length)
-                    .isInstanceOf(BadCoding.class);
+                    .isInstanceOf(ContentCodingException.class);
         }
     }
 
@@ -122,8 +123,10 @@ final class DecodingTest {
             byte[] more = garbage.getBytes(StandardCharsets.UTF_8);
             assertThatThrownBy(() -> decoded(coding, join(whole, more)))
                     .as(garbage)
-                    .isInstanceOf(BadCoding.class);
-            assertThatThrownBy(() -> decoded(coding, whole, more)).as(garbage).isInstanceOf(BadCoding.class);
+                    .isInstanceOf(ContentCodingException.class);
+            assertThatThrownBy(() -> decoded(coding, whole, more))
+                    .as(garbage)
+                    .isInstanceOf(ContentCodingException.class);
         }
     }
 
@@ -149,7 +152,7 @@ final class DecodingTest {
             }
             try {
                 decoded(List.of(coding), 1_000_000, 0, pieces(random, bytes));
-            } catch (BadCoding | Decoding.TooLarge expected) {
+            } catch (ContentCodingException | Decoding.TooLarge expected) {
                 // or it was no harm
             } catch (RuntimeException | Error e) {
                 throw new AssertionError("seed " + seed, e);

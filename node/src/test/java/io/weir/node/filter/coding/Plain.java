@@ -2,7 +2,7 @@ package io.weir.node.filter.coding;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.weir.node.filter.coding.Decoding.BrotliDecompressor;
-import io.weir.node.filter.coding.Decompressor.BadCoding;
+import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -61,7 +61,7 @@ final class Plain {
     private static byte[] brotli(byte[] body, boolean whole) {
         try (BrotliDecompressor decoder = new BrotliDecompressor()) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
-            decoder.give(body);
+            decoder.feed(body);
             for (byte[] piece = decoder.next(); piece.length > 0; piece = decoder.next()) {
                 all.writeBytes(piece);
             }
@@ -69,7 +69,7 @@ final class Plain {
                 throw new IllegalArgumentException("it does not end");
             }
             return all.toByteArray();
-        } catch (BadCoding e) {
+        } catch (ContentCodingException e) {
             throw new IllegalArgumentException(e);
         }
     }
