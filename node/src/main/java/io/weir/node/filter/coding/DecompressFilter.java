@@ -39,7 +39,7 @@ public final class DecompressFilter implements Filter {
         if (coded == null || exchange.body().length() == 0 || exchange.isWebSocket()) {
             return Outcome.CONTINUE;
         }
-        Optional<List<ContentCoding>> applied = CodedFields.codings(coded, codings);
+        Optional<List<ContentCoding>> applied = ContentEncodingHeader.codings(coded, codings);
         if (applied.isEmpty()) {
             // RFC 9110 §15.5.16: list the supported codings.
             exchange.response().addHeader("Accept-Encoding", accepted.isEmpty() ? "identity" : accepted);

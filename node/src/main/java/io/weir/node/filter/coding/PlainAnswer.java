@@ -34,7 +34,8 @@ public final class PlainAnswer implements AnswerTranslation {
         List<ContentCoding> able = Arrays.stream(ContentCoding.values())
                 .filter(Codings::isAvailable)
                 .toList();
-        Optional<List<ContentCoding>> codings = coded == null ? Optional.empty() : CodedFields.codings(coded, able);
+        Optional<List<ContentCoding>> codings =
+                coded == null ? Optional.empty() : ContentEncodingHeader.codings(coded, able);
         if (status == 304) {
             to.asIs(status, lines.weakTag().bytes());
         } else if (status == 204

@@ -7,12 +7,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Parses {@code Content-Encoding}. */
-public final class CodedFields {
+public final class ContentEncodingHeader {
 
     /** Limit on stacked codings. More are never needed, and each has a cost. */
     private static final int MAX = 3;
 
-    private CodedFields() {}
+    private ContentEncodingHeader() {}
 
     /** The codings in the order applied; empty if one is not in {@code known} or there are too many. */
     static Optional<List<ContentCoding>> codings(String field, List<ContentCoding> known) {
