@@ -65,12 +65,12 @@ public final class DecompressFilter implements Filter {
         private static final Problem MALFORMED =
                 Problem.of(400, "malformed-coding", "The body does not match its Content-Encoding");
 
-        private final Decoding decoding;
+        private final ContentDecoder decoding;
         private final int mostBytes;
         private long given;
 
         DecodedRequest(List<ContentCoding> codings, CodingPolicy.Decompress policy) {
-            decoding = new Decoding(codings, policy.mostBytes(), policy.mostRatio());
+            decoding = new ContentDecoder(codings, policy.mostBytes(), policy.mostRatio());
             mostBytes = policy.mostBytes();
         }
 
@@ -92,7 +92,7 @@ public final class DecompressFilter implements Filter {
                 return piece.length > 0;
             } catch (ContentCodingException e) {
                 to.refuse(malformed(e));
-            } catch (Decoding.TooLarge e) {
+            } catch (ContentDecoder.TooLarge e) {
                 to.refuse(TOO_LARGE);
             }
             return false;

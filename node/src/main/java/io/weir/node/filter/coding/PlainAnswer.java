@@ -18,7 +18,7 @@ public final class PlainAnswer implements AnswerTranslation {
 
     private final long mostBytes;
     private final boolean isHead;
-    private @Nullable Decoding decoding;
+    private @Nullable ContentDecoder decoding;
 
     /** @param mostBytes of the decoded body */
     public PlainAnswer(long mostBytes, boolean isHead) {
@@ -45,7 +45,7 @@ public final class PlainAnswer implements AnswerTranslation {
             to.asIs(status, lines.bytes());
         } else {
             if (!isHead) {
-                decoding = new Decoding(codings.get(), mostBytes, 0);
+                decoding = new ContentDecoder(codings.get(), mostBytes, 0);
             }
             to.head(status, lines.otherBody().drop("content-encoding").bytes());
         }
@@ -53,7 +53,7 @@ public final class PlainAnswer implements AnswerTranslation {
 
     @Override
     public void onData(byte[] data, Answer to) {
-        Decoding known = decoding;
+        ContentDecoder known = decoding;
         if (known != null) {
             known.feed(data);
         }
@@ -61,7 +61,7 @@ public final class PlainAnswer implements AnswerTranslation {
 
     @Override
     public boolean goesOn(Answer to) {
-        Decoding known = decoding;
+        ContentDecoder known = decoding;
         if (known == null) {
             return false;
         }
@@ -69,7 +69,7 @@ public final class PlainAnswer implements AnswerTranslation {
             byte[] piece = known.next();
             to.body(piece);
             return piece.length > 0;
-        } catch (ContentCodingException | Decoding.TooLarge e) {
+        } catch (ContentCodingException | ContentDecoder.TooLarge e) {
             to.cut();
             return false;
         }
@@ -77,7 +77,7 @@ public final class PlainAnswer implements AnswerTranslation {
 
     @Override
     public void onEnd(byte[] trailers, Answer to) {
-        Decoding known = decoding;
+        ContentDecoder known = decoding;
         try {
             if (known != null) {
                 known.finish();
@@ -90,7 +90,7 @@ public final class PlainAnswer implements AnswerTranslation {
 
     @Override
     public void onOver() {
-        Decoding known = decoding;
+        ContentDecoder known = decoding;
         decoding = null;
         if (known != null) {
             known.close();

@@ -1,7 +1,7 @@
 package io.weir.node.filter.coding;
 
 import com.github.luben.zstd.ZstdInputStream;
-import io.weir.node.filter.coding.Decoding.BrotliDecompressor;
+import io.weir.node.filter.coding.ContentDecoder.BrotliDecompressor;
 import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -16,13 +16,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What comes out of codings, in whatever pieces it goes in. */
-final class DecodingTest {
+final class ContentDecoderTest {
     private static final byte[] NOTHING = {};
 
     private static byte[] decoded(List<ContentCoding> codings, long most, int ratio, byte[]... pieces)
-            throws ContentCodingException, Decoding.TooLarge {
+            throws ContentCodingException, ContentDecoder.TooLarge {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        try (Decoding decoding = new Decoding(codings, most, ratio)) {
+        try (ContentDecoder decoding = new ContentDecoder(codings, most, ratio)) {
             for (byte[] piece : pieces) {
                 decoding.feed(piece);
                 for (byte[] out = decoding.next(); out.length > 0; out = decoding.next()) {
@@ -36,7 +36,7 @@ final class DecodingTest {
     }
 
     private static byte[] decoded(ContentCoding coding, byte[]... pieces)
-            throws ContentCodingException, Decoding.TooLarge {
+            throws ContentCodingException, ContentDecoder.TooLarge {
         return decoded(List.of(coding), Long.MAX_VALUE, 0, pieces);
     }
 
@@ -152,7 +152,7 @@ final class DecodingTest {
             }
             try {
                 decoded(List.of(coding), 1_000_000, 0, pieces(random, bytes));
-            } catch (ContentCodingException | Decoding.TooLarge expected) {
+            } catch (ContentCodingException | ContentDecoder.TooLarge expected) {
                 // or it was no harm
             } catch (RuntimeException | Error e) {
                 throw new AssertionError("seed " + seed, e);
@@ -164,9 +164,10 @@ final class DecodingTest {
     @EnumSource(ContentCoding.class)
     void aBombStopsWithinAPieceOfItsBound(ContentCoding coding) {
         byte[] bomb = Packed.of(coding, new byte[50_000_000]);
-        assertThatThrownBy(() -> decoded(List.of(coding), 1_000_000, 0, bomb)).isInstanceOf(Decoding.TooLarge.class);
+        assertThatThrownBy(() -> decoded(List.of(coding), 1_000_000, 0, bomb))
+                .isInstanceOf(ContentDecoder.TooLarge.class);
         assertThatThrownBy(() -> decoded(List.of(coding), Long.MAX_VALUE, 100, bomb))
-                .isInstanceOf(Decoding.TooLarge.class);
+                .isInstanceOf(ContentDecoder.TooLarge.class);
     }
 
     @Test
@@ -174,14 +175,14 @@ final class DecodingTest {
         byte[] inner = Packed.of(ContentCoding.GZIP, new byte[50_000_000]);
         byte[] outer = Packed.of(ContentCoding.BROTLI, inner);
         List<ContentCoding> both = List.of(ContentCoding.GZIP, ContentCoding.BROTLI);
-        assertThatThrownBy(() -> decoded(both, 1_000_000, 0, outer)).isInstanceOf(Decoding.TooLarge.class);
+        assertThatThrownBy(() -> decoded(both, 1_000_000, 0, outer)).isInstanceOf(ContentDecoder.TooLarge.class);
         // Much in the middle, nothing at the end: deflate may have blocks that are empty.
         byte[] empty = join(Packed.of(ContentCoding.GZIP, NOTHING), NOTHING);
         byte[][] many = new byte[100_000][];
         Arrays.fill(many, empty);
         byte[] idle = Packed.of(ContentCoding.GZIP, join(many));
         assertThatThrownBy(() -> decoded(List.of(ContentCoding.GZIP, ContentCoding.GZIP), 1_000_000, 0, idle))
-                .isInstanceOf(Decoding.TooLarge.class);
+                .isInstanceOf(ContentDecoder.TooLarge.class);
     }
 
     @Test

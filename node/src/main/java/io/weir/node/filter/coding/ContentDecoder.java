@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes a body's content codings within limits. Output is pulled in chunks, so a decompression bomb expands only as
  * far as it is read. Not thread-safe.
  */
-final class Decoding implements AutoCloseable {
+final class ContentDecoder implements AutoCloseable {
     private static final byte[] NOTHING = {};
 
     /** Output below this size is exempt from the ratio limit. */
@@ -41,7 +41,7 @@ final class Decoding implements AutoCloseable {
      * @param mostBytes the output limit of each stage
      * @param mostRatio the limit on output relative to input; 0 for none
      */
-    Decoding(List<ContentCoding> codings, long mostBytes, int mostRatio) {
+    ContentDecoder(List<ContentCoding> codings, long mostBytes, int mostRatio) {
         for (int i = codings.size() - 1; i >= 0; i--) {
             steps.add(Codings.decompressor(codings.get(i)));
         }
