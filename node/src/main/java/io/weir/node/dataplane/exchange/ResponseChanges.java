@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.filter.coding.PlainAnswer;
+import io.weir.node.filter.coding.DecompressedResponse;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.ClientResponse;
@@ -139,6 +139,6 @@ final class ResponseChanges implements ClientResponse {
     public void decode(long maxBytes) {
         boolean isHead = exchange.request.method() == Method.HEAD;
         exchange.changes.setHeader(ACCEPT_ENCODING, "identity");
-        translate(() -> new PlainAnswer(maxBytes, isHead));
+        translate(() -> new DecompressedResponse(maxBytes, isHead));
     }
 }

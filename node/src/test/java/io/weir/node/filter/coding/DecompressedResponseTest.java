@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What a translation reads of a backend that compresses although it was asked not to. */
 @ExtendWith(NoLeaks.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class PlainAnswerTest {
+final class DecompressedResponseTest {
     private static final int MAX = 100_000;
 
     private final AtomicReference<String> answer = new AtomicReference<>("");

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Decompresses a backend response for translations that read it. Malformed or oversized content aborts the response,
  * with a 502 if nothing has been sent yet.
  */
-public final class PlainAnswer implements AnswerTranslation {
+public final class DecompressedResponse implements AnswerTranslation {
 
     private final long mostBytes;
     private final boolean isHead;
     private @Nullable ContentDecoder decoding;
 
     /** @param mostBytes of the decoded body */
-    public PlainAnswer(long mostBytes, boolean isHead) {
+    public DecompressedResponse(long mostBytes, boolean isHead) {
         this.mostBytes = mostBytes;
         this.isHead = isHead;
     }
