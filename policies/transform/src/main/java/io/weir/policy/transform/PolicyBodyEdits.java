@@ -7,11 +7,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The edits of a transform policy, compiled. Thread-safe. */
-public final class DocumentEdits implements BodyEdits {
+public final class PolicyBodyEdits implements BodyEdits {
     private final @Nullable EditSteps request;
     private final @Nullable EditSteps answer;
 
-    private DocumentEdits(@Nullable EditSteps request, @Nullable EditSteps answer) {
+    private PolicyBodyEdits(@Nullable EditSteps request, @Nullable EditSteps answer) {
         this.request = request;
         this.answer = answer;
     }
@@ -22,7 +22,7 @@ public final class DocumentEdits implements BodyEdits {
         Optional<BodySteps> answers = policy.response().flatMap(Transform.Response::body);
         return requests.isEmpty() && answers.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new DocumentEdits(steps(requests, policy), steps(answers, policy)));
+                : Optional.of(new PolicyBodyEdits(steps(requests, policy), steps(answers, policy)));
     }
 
     private static @Nullable EditSteps steps(Optional<BodySteps> steps, Transform policy) {
