@@ -10,10 +10,10 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.graphql.Examination.Found;
-import io.weir.policy.graphql.Examination.Queries;
 import io.weir.policy.graphql.GraphqlRefusals.Refused;
 import io.weir.policy.graphql.PersistedQueries.KnownTexts;
+import io.weir.policy.graphql.QueryChecker.Found;
+import io.weir.policy.graphql.QueryChecker.Queries;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;
@@ -45,7 +45,7 @@ public final class GraphqlFilter implements Filter {
 
     private final GraphqlPolicy policy;
     private final JsonLimits json;
-    private final Examination examination;
+    private final QueryChecker examination;
     private final BoundedWork workers;
 
     public GraphqlFilter(GraphqlPolicy policy, DocumentFiles files, BoundedWork workers) {
@@ -56,7 +56,7 @@ public final class GraphqlFilter implements Filter {
         QueryReader reader = new QueryReader(policy.tokens(), new FieldCosts(policy.fieldCosts(), lists));
         PersistedQueries persisted = PersistedQueries.of(policy.name(), policy.persisted(), reader, files);
         QueryLimits limits = new QueryLimits(policy.depth(), policy.cost(), policy.introspection());
-        examination = new Examination(new Queries(reader, persisted), persisted, limits, lists);
+        examination = new QueryChecker(new Queries(reader, persisted), persisted, limits, lists);
     }
 
     @Override

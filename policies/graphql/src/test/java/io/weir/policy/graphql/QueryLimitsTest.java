@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.weir.policy.graphql.Examination.GivenVariables;
 import io.weir.policy.graphql.GraphqlRefusals.Refused;
+import io.weir.policy.graphql.QueryChecker.GivenVariables;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;

@@ -23,13 +23,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves a request's operations and checks them against the limits. Thread-safe, without I/O. */
-final class Examination {
+final class QueryChecker {
     private final Queries queries;
     private final PersistedQueries persisted;
     private final QueryLimits limits;
     private final Set<String> lists;
 
-    Examination(Queries queries, PersistedQueries persisted, QueryLimits limits, Set<String> lists) {
+    QueryChecker(Queries queries, PersistedQueries persisted, QueryLimits limits, Set<String> lists) {
         this.queries = queries;
         this.persisted = persisted;
         this.limits = limits;
