@@ -10,10 +10,10 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.graphql.GraphqlRefusals.Refused;
-import io.weir.policy.graphql.PersistedQueries.KnownTexts;
+import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
+import io.weir.policy.graphql.PersistedQueries.QueryInliner;
 import io.weir.policy.graphql.QueryChecker.Found;
-import io.weir.policy.graphql.QueryChecker.Queries;
+import io.weir.policy.graphql.QueryChecker.QueryCache;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;
@@ -56,7 +56,7 @@ public final class GraphqlFilter implements Filter {
         QueryReader reader = new QueryReader(policy.tokens(), new FieldCosts(policy.fieldCosts(), lists));
         PersistedQueries persisted = PersistedQueries.of(policy.name(), policy.persisted(), reader, files);
         QueryLimits limits = new QueryLimits(policy.depth(), policy.cost(), policy.introspection());
-        examination = new QueryChecker(new Queries(reader, persisted), persisted, limits, lists);
+        examination = new QueryChecker(new QueryCache(reader, persisted), persisted, limits, lists);
     }
 
     @Override
@@ -64,14 +64,14 @@ public final class GraphqlFilter implements Filter {
         RequestHead head = exchange.head();
         try {
             if (exchange.isWebSocket()) {
-                throw new Refused(GraphqlRefusals.WEBSOCKET);
+                throw new GraphqlRejection(GraphqlRefusals.WEBSOCKET);
             }
             QueryMembers members = new QueryMembers(head.text(head.queryStart(), head.queryEnd()), json);
             if (head.method() == Method.GET) {
                 return examine(exchange, () -> List.of(GraphqlRequest.of(members)), true);
             }
             checkPost(exchange, members);
-        } catch (Refused e) {
+        } catch (GraphqlRejection e) {
             return deny(exchange, e.problem());
         }
         Outcome collected = exchange.body().collect(policy.bodyBytes(), () -> go(exchange));
@@ -85,13 +85,13 @@ public final class GraphqlFilter implements Filter {
         }
     }
 
-    private static void checkPost(FilterContext exchange, QueryMembers members) throws Refused {
+    private static void checkPost(FilterContext exchange, QueryMembers members) throws GraphqlRejection {
         if (exchange.head().method() != Method.POST) {
             exchange.response().addHeader("Allow", "GET, POST");
-            throw new Refused(GraphqlRefusals.METHOD);
+            throw new GraphqlRejection(GraphqlRefusals.METHOD);
         }
         if (!members.isEmpty()) {
-            throw Refused.request("A part of the request is in the URL, and another in the body");
+            throw GraphqlRejection.request("A part of the request is in the URL, and another in the body");
         }
         String coding = exchange.request().header(CODING);
         String field = exchange.request().header(TYPE);
@@ -100,7 +100,7 @@ public final class GraphqlFilter implements Filter {
         if (!plain || type == null || !type.essence().equals("application/json") || !type.isUtf8()) {
             exchange.response()
                     .addHeader(plain ? "Accept" : "Accept-Encoding", plain ? "application/json" : "identity");
-            throw new Refused(GraphqlRefusals.TYPE);
+            throw new GraphqlRejection(GraphqlRefusals.TYPE);
         }
     }
 
@@ -114,16 +114,16 @@ public final class GraphqlFilter implements Filter {
 
     /** Parses the request on demand, so that no tree is shared between threads. */
     private interface Source {
-        List<GraphqlRequest> read() throws Refused;
+        List<GraphqlRequest> read() throws GraphqlRejection;
     }
 
     private Outcome examine(FilterContext exchange, Source source, boolean small) {
         try {
-            Found found = small ? examination.examine(source.read(), false) : null;
+            Found found = small ? examination.check(source.read(), false) : null;
             if (found != null) {
                 return conclude(exchange, found);
             }
-        } catch (Refused e) {
+        } catch (GraphqlRejection e) {
             return deny(exchange, e.problem());
         }
         boolean taken = workers.take(() -> work(exchange, source));
@@ -132,17 +132,17 @@ public final class GraphqlFilter implements Filter {
 
     private void work(FilterContext exchange, Source source) {
         try {
-            Found found = examination.examine(source.read(), true);
+            Found found = examination.check(source.read(), true);
             if (found == null) {
                 throw new IllegalStateException("a validated body cannot be read");
             }
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, found)));
-        } catch (Refused e) {
+        } catch (GraphqlRejection e) {
             exchange.loop().execute(() -> exchange.resume(deny(exchange, e.problem())));
         }
     }
 
-    private List<GraphqlRequest> requests(byte[] body) throws Refused {
+    private List<GraphqlRequest> requests(byte[] body) throws GraphqlRejection {
         JsonText.Result read = JsonText.read(body, json, true);
         JsonNode root = read.tree();
         if (root instanceof ObjectNode object) {
@@ -152,17 +152,17 @@ public final class GraphqlFilter implements Filter {
             return batch(array);
         }
         Problem refused = read.refused();
-        throw refused != null ? new Refused(refused) : Refused.request("The body is not one object");
+        throw refused != null ? new GraphqlRejection(refused) : GraphqlRejection.request("The body is not one object");
     }
 
-    private List<GraphqlRequest> batch(ArrayNode array) throws Refused {
+    private List<GraphqlRequest> batch(ArrayNode array) throws GraphqlRejection {
         if (array.isEmpty() || array.size() > policy.batch()) {
-            throw Refused.request("A batch must have 1 to " + policy.batch() + " operations");
+            throw GraphqlRejection.request("A batch must have 1 to " + policy.batch() + " operations");
         }
         List<GraphqlRequest> requests = new ArrayList<>(array.size());
         for (JsonNode item : array) {
             if (!(item instanceof ObjectNode object)) {
-                throw Refused.request("One of the operations is not an object");
+                throw GraphqlRejection.request("One of the operations is not an object");
             }
             requests.add(GraphqlRequest.of(new GraphqlRequest.Body(object)));
         }
@@ -178,7 +178,7 @@ public final class GraphqlFilter implements Filter {
             }
         }
         if (found.replaces()) {
-            KnownTexts.put(exchange, found.texts());
+            QueryInliner.put(exchange, found.texts());
         }
         exchange.log().operation(OperationNames.of(found.operations()));
         return Outcome.CONTINUE;
@@ -214,12 +214,12 @@ public final class GraphqlFilter implements Filter {
         private final JsonLimits limits;
 
         /** @param raw the query of the request, without the question mark */
-        QueryMembers(String raw, JsonLimits limits) throws Refused {
+        QueryMembers(String raw, JsonLimits limits) throws GraphqlRejection {
             this.limits = limits;
             for (QueryParameter pair : QueryParameter.in(raw)) {
                 String name = PercentEncoding.decode(pair.name(), true);
                 if (name == null) {
-                    throw Refused.request("A query parameter has a malformed name");
+                    throw GraphqlRejection.request("A query parameter has a malformed name");
                 }
                 if (NAMES.contains(name)) {
                     put(name, PercentEncoding.decode(pair.value(), true));
@@ -227,12 +227,12 @@ public final class GraphqlFilter implements Filter {
             }
         }
 
-        private void put(String name, @Nullable String value) throws Refused {
+        private void put(String name, @Nullable String value) throws GraphqlRejection {
             if (value == null) {
-                throw Refused.request("The parameter " + name + " is not correctly encoded");
+                throw GraphqlRejection.request("The parameter " + name + " is not correctly encoded");
             }
             if (values.putIfAbsent(name, value) != null) {
-                throw Refused.request("The parameter " + name + " appears twice");
+                throw GraphqlRejection.request("The parameter " + name + " appears twice");
             }
         }
 
@@ -247,7 +247,7 @@ public final class GraphqlFilter implements Filter {
         }
 
         @Override
-        public @Nullable JsonNode tree(String name) throws Refused {
+        public @Nullable JsonNode tree(String name) throws GraphqlRejection {
             String text = text(name);
             if (text == null) {
                 return null;
@@ -255,7 +255,7 @@ public final class GraphqlFilter implements Filter {
             JsonNode tree = JsonText.read(text.getBytes(StandardCharsets.UTF_8), limits, true)
                     .tree();
             if (tree == null) {
-                throw Refused.request("The parameter " + name + " is not valid JSON");
+                throw GraphqlRejection.request("The parameter " + name + " is not valid JSON");
             }
             return tree;
         }

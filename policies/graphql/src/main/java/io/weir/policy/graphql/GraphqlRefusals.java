@@ -36,12 +36,12 @@ final class GraphqlRefusals {
     }
 
     /** Rejects a request with a problem. */
-    static final class Refused extends Exception {
+    static final class GraphqlRejection extends Exception {
         private static final long serialVersionUID = 1;
 
         private final transient Problem problem;
 
-        Refused(Problem problem) {
+        GraphqlRejection(Problem problem) {
             super(problem.type(), null, false, false);
             this.problem = problem;
         }
@@ -51,8 +51,8 @@ final class GraphqlRefusals {
         }
 
         /** For a malformed GraphQL request. */
-        static Refused request(String why) {
-            return new Refused(GraphqlRefusals.because(GraphqlRefusals.REQUEST, why));
+        static GraphqlRejection request(String why) {
+            return new GraphqlRejection(GraphqlRefusals.because(GraphqlRefusals.REQUEST, why));
         }
     }
 }

@@ -2,7 +2,7 @@ package io.weir.policy.graphql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.policy.graphql.GraphqlRefusals.Refused;
+import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ record GraphqlRequest(
         @Nullable String hash) {
 
     /** @param member the request's members, from a JSON object or a query string */
-    static GraphqlRequest of(Members member) throws Refused {
+    static GraphqlRequest of(Members member) throws GraphqlRejection {
         JsonNode persisted = object(member.tree("extensions"), "extensions");
         GraphqlRequest request = new GraphqlRequest(
                 member.text("query"),
@@ -31,31 +31,31 @@ record GraphqlRequest(
                 member.text("documentId"),
                 persisted == null ? null : hash(persisted.get("persistedQuery")));
         if (request.query == null && request.id == null && request.hash == null) {
-            throw Refused.request("There is no query");
+            throw GraphqlRejection.request("There is no query");
         }
         if (request.id != null && (request.query != null || request.hash != null)) {
-            throw Refused.request("documentId cannot be combined with query or persistedQuery");
+            throw GraphqlRejection.request("documentId cannot be combined with query or persistedQuery");
         }
         return request;
     }
 
-    private static @Nullable JsonNode object(@Nullable JsonNode value, String name) throws Refused {
+    private static @Nullable JsonNode object(@Nullable JsonNode value, String name) throws GraphqlRejection {
         if (value == null || value.isNull()) {
             return null;
         }
         if (!value.isObject()) {
-            throw Refused.request(name + " is not an object");
+            throw GraphqlRejection.request(name + " is not an object");
         }
         return value;
     }
 
-    private static @Nullable String hash(@Nullable JsonNode persisted) throws Refused {
+    private static @Nullable String hash(@Nullable JsonNode persisted) throws GraphqlRejection {
         if (persisted == null) {
             return null;
         }
         JsonNode hash = persisted.get("sha256Hash");
         if (hash == null || !hash.isTextual()) {
-            throw Refused.request("persistedQuery has no sha256Hash");
+            throw GraphqlRejection.request("persistedQuery has no sha256Hash");
         }
         return hash.textValue();
     }
@@ -64,23 +64,23 @@ record GraphqlRequest(
     interface Members {
         /** Null if absent. */
         @Nullable
-        String text(String name) throws Refused;
+        String text(String name) throws GraphqlRejection;
 
         /** Null if absent. */
         @Nullable
-        JsonNode tree(String name) throws Refused;
+        JsonNode tree(String name) throws GraphqlRejection;
     }
 
     /** Members of a JSON body. */
     record Body(ObjectNode object) implements Members {
         @Override
-        public @Nullable String text(String name) throws Refused {
+        public @Nullable String text(String name) throws GraphqlRejection {
             JsonNode value = object.get(name);
             if (value == null || value.isNull()) {
                 return null;
             }
             if (!value.isTextual()) {
-                throw Refused.request(name + " is not a string");
+                throw GraphqlRejection.request(name + " is not a string");
             }
             return value.textValue();
         }

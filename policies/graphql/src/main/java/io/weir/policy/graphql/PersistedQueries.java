@@ -8,8 +8,8 @@ import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContractSource;
 import io.weir.policy.graphql.GraphqlPolicy.Persisted;
-import io.weir.policy.graphql.GraphqlRefusals.Refused;
-import io.weir.policy.graphql.QueryReader.QueryText;
+import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
+import io.weir.policy.graphql.QueryReader.ParsedQuery;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.PercentEncoding;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class PersistedQueries {
     private final Map<String, String> textById = new HashMap<>();
     private final Map<String, String> textByHash = new HashMap<>();
-    private final Map<String, QueryText> byText = new HashMap<>();
+    private final Map<String, ParsedQuery> byText = new HashMap<>();
     private final boolean only;
     private final boolean automatic;
 
@@ -55,7 +55,7 @@ final class PersistedQueries {
             }
             try {
                 byText.put(text, reader.read(text));
-            } catch (Refused e) {
+            } catch (GraphqlRejection e) {
                 String why = e.problem().title() + ": " + e.problem().detail();
                 throw source.refused(": \"" + id + "\": " + why);
             }
@@ -76,7 +76,7 @@ final class PersistedQueries {
 
     /** The parsed query; null if the text is not persisted. */
     @Nullable
-    QueryText of(String text) {
+    ParsedQuery of(String text) {
         return byText.get(text);
     }
 
@@ -94,10 +94,10 @@ final class PersistedQueries {
     }
 
     /** Replaces persisted query references with their text, so that the backend needs no query store. */
-    static final class KnownTexts {
+    static final class QueryInliner {
         private static final JsonMapper JSON = new JsonMapper();
 
-        private KnownTexts() {}
+        private QueryInliner() {}
 
         /** @param texts null for requests that have their own text */
         static void put(FilterContext exchange, List<@Nullable String> texts) {

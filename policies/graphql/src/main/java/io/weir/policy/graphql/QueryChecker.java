@@ -3,8 +3,8 @@ package io.weir.policy.graphql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.weir.policy.graphql.GraphqlRefusals.Refused;
-import io.weir.policy.graphql.QueryReader.QueryText;
+import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
+import io.weir.policy.graphql.QueryReader.ParsedQuery;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;
 import io.weir.policy.graphql.decide.QueryLimits.Asked;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Resolves a request's operations and checks them against the limits. Thread-safe, without I/O. */
 final class QueryChecker {
-    private final Queries queries;
+    private final QueryCache queries;
     private final PersistedQueries persisted;
     private final QueryLimits limits;
     private final Set<String> lists;
 
-    QueryChecker(Queries queries, PersistedQueries persisted, QueryLimits limits, Set<String> lists) {
+    QueryChecker(QueryCache queries, PersistedQueries persisted, QueryLimits limits, Set<String> lists) {
         this.queries = queries;
         this.persisted = persisted;
         this.limits = limits;
@@ -54,15 +54,15 @@ final class QueryChecker {
      * @param thorough whether parsing is allowed
      */
     @Nullable
-    Found examine(List<GraphqlRequest> requests, boolean thorough) throws Refused {
+    Found check(List<GraphqlRequest> requests, boolean thorough) throws GraphqlRejection {
         List<Asked> asked = new ArrayList<>(requests.size());
         List<@Nullable String> texts = new ArrayList<>(requests.size());
         for (GraphqlRequest request : requests) {
-            String known = known(request);
+            String known = persistedText(request);
             texts.add(known);
             String text = known == null ? request.query() : known;
             if (text != null) {
-                QueryText query = thorough ? queries.read(text) : queries.known(text);
+                ParsedQuery query = thorough ? queries.read(text) : queries.cached(text);
                 if (query == null) {
                     return null;
                 }
@@ -70,12 +70,12 @@ final class QueryChecker {
                 asked.add(new Asked(operation, new GivenVariables(request.variables(), lists)));
             }
         }
-        refuse(limits.judge(asked));
+        reject(limits.judge(asked));
         return new Found(asked.stream().map(Asked::operation).toList(), texts);
     }
 
     /** The persisted query that the request names; null if it has its own text or is left to the backend. */
-    private @Nullable String known(GraphqlRequest request) throws Refused {
+    private @Nullable String persistedText(GraphqlRequest request) throws GraphqlRejection {
         String query = request.query();
         String hash = request.hash();
         if (query != null) {
@@ -85,30 +85,30 @@ final class QueryChecker {
         String id = request.id();
         String text = id != null ? persisted.withId(id) : hash == null ? null : persisted.withHash(hash);
         if (text == null && (id != null || !persisted.automatic())) {
-            throw new Refused(GraphqlRefusals.unknown(GraphqlRefusals.NOT_FOUND));
+            throw new GraphqlRejection(GraphqlRefusals.unknown(GraphqlRefusals.NOT_FOUND));
         }
         return text;
     }
 
-    private void ownText(String query, @Nullable String hash) throws Refused {
+    private void ownText(String query, @Nullable String hash) throws GraphqlRejection {
         if (persisted.only() && persisted.of(query) == null) {
-            throw new Refused(GraphqlRefusals.unknown("PersistedQueryOnly"));
+            throw new GraphqlRejection(GraphqlRefusals.unknown("PersistedQueryOnly"));
         }
         if (hash != null && !hash.equalsIgnoreCase(Sha256.hex(query))) {
-            throw Refused.request("sha256Hash does not match the query");
+            throw GraphqlRejection.request("sha256Hash does not match the query");
         }
     }
 
-    private void refuse(Verdict verdict) throws Refused {
+    private void reject(Verdict verdict) throws GraphqlRejection {
         Problem limit = GraphqlRefusals.LIMITS;
         if (verdict instanceof QueryLimits.Introspection) {
-            throw new Refused(GraphqlRefusals.INTROSPECTION);
+            throw new GraphqlRejection(GraphqlRefusals.INTROSPECTION);
         } else if (verdict instanceof TooDeep deep) {
             String why = "The query has depth " + deep.depth() + "; the limit is " + limits.depth() + " levels";
-            throw new Refused(GraphqlRefusals.because(limit, why));
+            throw new GraphqlRejection(GraphqlRefusals.because(limit, why));
         } else if (verdict instanceof TooCostly costly) {
             String why = "The query costs " + costly.cost() + "; at most " + limits.cost() + " is allowed";
-            throw new Refused(GraphqlRefusals.because(limit, why));
+            throw new GraphqlRejection(GraphqlRefusals.because(limit, why));
         }
     }
 
@@ -175,62 +175,64 @@ final class QueryChecker {
     }
 
     /** Caches a policy's parsed queries, since clients repeat the same few. Thread-safe. */
-    static final class Queries {
+    static final class QueryCache {
         /** Capacity in characters of query text. The parsed form is a few times larger. */
         private static final long MAX_TEXT = 4L << 20;
 
         private final QueryReader reader;
         private final PersistedQueries persisted;
-        private final Cache<String, Known> known = Caffeine.newBuilder()
+        private final Cache<String, Known> cached = Caffeine.newBuilder()
                 .maximumWeight(MAX_TEXT)
                 .weigher((String text, Known read) -> 100 + text.length())
                 .build();
 
-        Queries(QueryReader reader, PersistedQueries persisted) {
+        QueryCache(QueryReader reader, PersistedQueries persisted) {
             this.reader = reader;
             this.persisted = persisted;
         }
 
         /** Exactly one component is set. */
-        private record Known(@Nullable QueryText query, @Nullable Problem refused) {}
+        private record Known(@Nullable ParsedQuery query, @Nullable Problem refused) {}
 
         /** Null if not cached. */
         @Nullable
-        QueryText known(String text) throws Refused {
-            QueryText declared = persisted.of(text);
+        ParsedQuery cached(String text) throws GraphqlRejection {
+            ParsedQuery declared = persisted.of(text);
             if (declared != null) {
                 return declared;
             }
-            Known before = known.getIfPresent(text);
-            return before == null ? null : told(before);
+            Known before = cached.getIfPresent(text);
+            return before == null ? null : unwrap(before);
         }
 
         /** Slow; call on a worker. */
-        QueryText read(String text) throws Refused {
-            QueryText before = known(text);
+        ParsedQuery read(String text) throws GraphqlRejection {
+            ParsedQuery before = cached(text);
             if (before != null) {
                 return before;
             }
             Known now = attempt(text);
-            known.put(text, now);
-            return told(now);
+            cached.put(text, now);
+            return unwrap(now);
         }
 
         private Known attempt(String text) {
             try {
                 return new Known(reader.read(text), null);
-            } catch (Refused e) {
+            } catch (GraphqlRejection e) {
                 return new Known(null, e.problem());
             }
         }
 
-        private static QueryText told(Known known) throws Refused {
-            QueryText query = known.query;
+        private static ParsedQuery unwrap(Known known) throws GraphqlRejection {
+            ParsedQuery query = known.query;
             if (query != null) {
                 return query;
             }
             Problem refused = known.refused;
-            throw refused == null ? Refused.request("The query cannot be parsed") : new Refused(refused);
+            throw refused == null
+                    ? GraphqlRejection.request("The query cannot be parsed")
+                    : new GraphqlRejection(refused);
         }
     }
 }

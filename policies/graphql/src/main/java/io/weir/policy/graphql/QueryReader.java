@@ -24,7 +24,7 @@ import graphql.parser.ParserOptions;
 import graphql.parser.exceptions.ParseCancelledException;
 import graphql.parser.exceptions.ParseCancelledTooDeepException;
 import graphql.parser.exceptions.ParseCancelledTooManyCharsException;
-import io.weir.policy.graphql.GraphqlRefusals.Refused;
+import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.Operation.CircularFragments;
 import io.weir.policy.graphql.decide.Selection;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses queries (GraphQL, October 2021, §2). Takes up to milliseconds, so it runs on a worker. Thread-safe. */
 final class QueryReader {
     /** Limits nesting, which determines the stack depth of the parser and of this class. */
-    private static final int RULES_DEEP = 500;
+    private static final int MAX_RULE_DEPTH = 500;
 
     /** Also bounds the stack, because fragment references are followed recursively. */
     private static final int MAX_FRAGMENTS = 500;
@@ -61,15 +61,15 @@ final class QueryReader {
                 .redactTokenParserErrorMessages(true)
                 .maxTokens(mostTokens)
                 .maxWhitespaceTokens(200_000)
-                .maxRuleDepth(RULES_DEEP)
+                .maxRuleDepth(MAX_RULE_DEPTH)
                 .build();
     }
 
-    QueryText read(String text) throws Refused {
-        return new One().read(parse(text));
+    ParsedQuery read(String text) throws GraphqlRejection {
+        return new QueryBuilder().read(parse(text));
     }
 
-    private Document parse(String text) throws Refused {
+    private Document parse(String text) throws GraphqlRejection {
         try {
             return new Parser()
                     .parseDocument(ParserEnvironment.newParserEnvironment()
@@ -87,20 +87,20 @@ final class QueryReader {
         }
     }
 
-    private static Refused syntax(String why) {
-        return new Refused(GraphqlRefusals.because(GraphqlRefusals.SYNTAX, why));
+    private static GraphqlRejection syntax(String why) {
+        return new GraphqlRejection(GraphqlRefusals.because(GraphqlRefusals.SYNTAX, why));
     }
 
-    private static Refused limits(String why) {
-        return new Refused(GraphqlRefusals.because(GraphqlRefusals.LIMITS, why));
+    private static GraphqlRejection limits(String why) {
+        return new GraphqlRejection(GraphqlRefusals.because(GraphqlRefusals.LIMITS, why));
     }
 
     /** The state for one query. */
-    private final class One {
+    private final class QueryBuilder {
         private final Map<String, Fragment> fragments = new HashMap<>();
         private final Map<String, Selection> selections = new HashMap<>();
 
-        QueryText read(Document document) throws Refused {
+        ParsedQuery read(Document document) throws GraphqlRejection {
             List<OperationDefinition> definitions = new ArrayList<>();
             Map<String, FragmentDefinition> named = new HashMap<>();
             for (Definition<?> definition : document.getDefinitions()) {
@@ -120,7 +120,7 @@ final class QueryReader {
         }
 
         /** All fragments must be declared before any is resolved. */
-        private void declare(Map<String, FragmentDefinition> named) throws Refused {
+        private void declare(Map<String, FragmentDefinition> named) throws GraphqlRejection {
             for (String name : named.keySet()) {
                 fragments.put(name, new Fragment(() -> selections.getOrDefault(name, Selection.NOTHING)));
             }
@@ -129,7 +129,7 @@ final class QueryReader {
             }
         }
 
-        private QueryText operations(List<OperationDefinition> definitions) throws Refused {
+        private ParsedQuery operations(List<OperationDefinition> definitions) throws GraphqlRejection {
             Map<String, Operation> operations = new HashMap<>();
             for (OperationDefinition definition : definitions) {
                 String name = definition.getName() == null ? "" : definition.getName();
@@ -141,12 +141,12 @@ final class QueryReader {
                 throw syntax(
                         operations.isEmpty() ? "The query has no operation" : "One of several operations has no name");
             }
-            return new QueryText(operations);
+            return new ParsedQuery(operations);
         }
 
-        private Operation operation(String name, OperationDefinition definition) throws Refused {
+        private Operation operation(String name, OperationDefinition definition) throws GraphqlRejection {
             Selection selection = selection(definition.getSelectionSet());
-            Map<String, Long> standing = costs.standing(definition.getVariableDefinitions());
+            Map<String, Long> standing = costs.defaultSizes(definition.getVariableDefinitions());
             try {
                 return Operation.of(name, kind(definition.getOperation()), selection, standing);
             } catch (CircularFragments e) {
@@ -162,7 +162,7 @@ final class QueryReader {
             };
         }
 
-        private Selection selection(@Nullable SelectionSet set) throws Refused {
+        private Selection selection(@Nullable SelectionSet set) throws GraphqlRejection {
             if (set == null) {
                 return Selection.NOTHING;
             }
@@ -172,7 +172,8 @@ final class QueryReader {
             return new Selection(fields, spread);
         }
 
-        private void collect(SelectionSet set, List<Selection.Field> fields, List<Fragment> spread) throws Refused {
+        private void collect(SelectionSet set, List<Selection.Field> fields, List<Fragment> spread)
+                throws GraphqlRejection {
             for (graphql.language.Selection<?> one : set.getSelections()) {
                 if (one instanceof graphql.language.Field field) {
                     fields.add(costs.field(field, selection(field.getSelectionSet())));
@@ -184,7 +185,7 @@ final class QueryReader {
             }
         }
 
-        private Fragment fragment(String name) throws Refused {
+        private Fragment fragment(String name) throws GraphqlRejection {
             Fragment fragment = fragments.get(name);
             if (fragment == null) {
                 throw syntax("The query spreads an undefined fragment");
@@ -194,22 +195,22 @@ final class QueryReader {
     }
 
     /** A parsed query: its operations by name. Immutable. */
-    record QueryText(Map<String, Operation> operations) {
-        QueryText {
+    record ParsedQuery(Map<String, Operation> operations) {
+        ParsedQuery {
             operations = Map.copyOf(operations);
         }
 
         /** The operation that a request selects. */
-        Operation operation(@Nullable String name) throws Refused {
+        Operation operation(@Nullable String name) throws GraphqlRejection {
             if (name == null || name.isEmpty()) {
                 if (operations.size() != 1) {
-                    throw Refused.request("operationName is required when the query has several operations");
+                    throw GraphqlRejection.request("operationName is required when the query has several operations");
                 }
                 return operations.values().iterator().next();
             }
             Operation named = operations.get(name);
             if (named == null) {
-                throw Refused.request("The query has no operation that matches operationName");
+                throw GraphqlRejection.request("The query has no operation that matches operationName");
             }
             return named;
         }
@@ -248,7 +249,7 @@ final class QueryReader {
         }
 
         /** The list sizes implied by variable defaults, by name. */
-        Map<String, Long> standing(List<VariableDefinition> definitions) {
+        Map<String, Long> defaultSizes(List<VariableDefinition> definitions) {
             Map<String, Long> standing = new HashMap<>();
             for (VariableDefinition definition : definitions) {
                 Found found = new Found();

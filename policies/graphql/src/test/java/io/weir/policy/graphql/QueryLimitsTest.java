@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.weir.policy.graphql.GraphqlRefusals.Refused;
+import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
 import io.weir.policy.graphql.QueryChecker.GivenVariables;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
 import io.weir.policy.graphql.decide.Operation;
@@ -32,7 +32,7 @@ final class QueryLimitsTest {
     private static final FieldCosts COSTS = new FieldCosts(Map.of("search", 50, "free", 0), LISTS);
     private static final QueryReader READER = new QueryReader(2_000, COSTS);
 
-    private static Operation operation(String query) throws Refused {
+    private static Operation operation(String query) throws GraphqlRejection {
         return READER.read(query).operation(null);
     }
 
@@ -45,7 +45,7 @@ final class QueryLimitsTest {
     }
 
     /** What nothing but a cost of nothing could pass. */
-    private static long cost(String query, String variables) throws Refused {
+    private static long cost(String query, String variables) throws GraphqlRejection {
         Asked asked = new Asked(operation(query), new GivenVariables(json(variables), LISTS));
         Verdict verdict = new QueryLimits(10_000, -1, true).judge(List.of(asked));
         return ((TooCostly) verdict).cost();
@@ -89,7 +89,7 @@ final class QueryLimitsTest {
             { a @skip(if: true) }                                  | {}                | 1   | directives are the backend's
             { a(first: 9999999999999999999999) { b(first: 9999999999999999999999) } } | {} | 9223372036854775807 | never overflows
             """)
-    void costs(String query, String variables, long cost, String reason) throws Refused {
+    void costs(String query, String variables, long cost, String reason) throws GraphqlRejection {
         assertThat(cost(query, variables)).as(reason).isEqualTo(cost);
     }
 
@@ -104,7 +104,7 @@ final class QueryLimitsTest {
             { a { ...F } } fragment F on T { b { c } }         | 3 | a fragment is where it is spread
             { ...F } fragment F on T { ...G } fragment G on T { a } | 1 | nor is a fragment a level
             """)
-    void depth(String query, int depth, String reason) throws Refused {
+    void depth(String query, int depth, String reason) throws GraphqlRejection {
         assertThat(operation(query).depth()).as(reason).isEqualTo(depth);
         Asked asked = new Asked(operation(query), new GivenVariables(null, LISTS));
         assertThat(new QueryLimits(depth, 1000, true).judge(List.of(asked))).isEqualTo(new QueryLimits.Good());
@@ -124,7 +124,7 @@ final class QueryLimitsTest {
             { __typename }                                        | false
             { schema }                                            | false
             """)
-    void whatAsksForTheSchema(String query, boolean asks) throws Refused {
+    void whatAsksForTheSchema(String query, boolean asks) throws GraphqlRejection {
         Asked asked = new Asked(operation(query), new GivenVariables(null, LISTS));
         Verdict verdict = new QueryLimits(100, 100, false).judge(List.of(asked));
         assertThat(verdict instanceof Introspection).isEqualTo(asks);
@@ -132,7 +132,7 @@ final class QueryLimitsTest {
     }
 
     @Test
-    void theOperationsOfABatchCostTogether() throws Refused {
+    void theOperationsOfABatchCostTogether() throws GraphqlRejection {
         Asked one = new Asked(operation("{ a b }"), new GivenVariables(null, LISTS));
         assertThat(new QueryLimits(10, 4, true).judge(List.of(one, one))).isEqualTo(new QueryLimits.Good());
         assertThat(new QueryLimits(10, 4, true).judge(List.of(one, one, one))).isEqualTo(new TooCostly(6));
@@ -164,12 +164,12 @@ final class QueryLimitsTest {
         assertThatThrownBy(() -> operation(query))
                 .as(reason)
                 .isInstanceOfSatisfying(
-                        Refused.class,
+                        GraphqlRejection.class,
                         refused -> assertThat(refused.problem().type()).isEqualTo(problem));
     }
 
     private static void assertTooLong(String query) {
-        assertThatThrownBy(() -> operation(query)).isInstanceOfSatisfying(Refused.class, refused -> assertThat(
+        assertThatThrownBy(() -> operation(query)).isInstanceOfSatisfying(GraphqlRejection.class, refused -> assertThat(
                         refused.problem().type())
                 .isEqualTo("graphql-limits"));
     }
@@ -183,7 +183,7 @@ final class QueryLimitsTest {
 
     /** Thirty levels of two spreads each are a thousand million fields. */
     @Test
-    void fragmentsThatDoubleEachOtherAreCountedInTimeOfTheirLength() throws Refused {
+    void fragmentsThatDoubleEachOtherAreCountedInTimeOfTheirLength() throws GraphqlRejection {
         StringBuilder query = new StringBuilder("{ ...F0 }");
         for (int i = 0; i < 62; i++) {
             query.append("fragment F%d on T { ...F%d ...F%d }".formatted(i, i + 1, i + 1));
@@ -200,7 +200,7 @@ final class QueryLimitsTest {
         }
         query.append(" fragment F%d on T { a }".formatted(90_000 / 8));
         QueryReader generous = new QueryReader(100_000, COSTS);
-        assertThatThrownBy(() -> generous.read(query.toString())).isInstanceOf(Refused.class);
+        assertThatThrownBy(() -> generous.read(query.toString())).isInstanceOf(GraphqlRejection.class);
     }
 
     /** Whatever comes in, it is read or refused. */
@@ -244,7 +244,7 @@ final class QueryLimitsTest {
             }
             try {
                 READER.read(text.toString());
-            } catch (Refused refused) {
+            } catch (GraphqlRejection refused) {
                 assertThat(refused.problem().type()).as("seed " + seed).startsWith("graphql-");
             }
         }
