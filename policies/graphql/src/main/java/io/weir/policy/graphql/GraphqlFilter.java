@@ -10,7 +10,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
+import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.PersistedQueries.QueryInliner;
 import io.weir.policy.graphql.QueryChecker.Found;
 import io.weir.policy.graphql.QueryChecker.QueryCache;
@@ -64,7 +64,7 @@ public final class GraphqlFilter implements Filter {
         RequestHead head = exchange.head();
         try {
             if (exchange.isWebSocket()) {
-                throw new GraphqlRejection(GraphqlRefusals.WEBSOCKET);
+                throw new GraphqlRejection(GraphqlProblems.WEBSOCKET);
             }
             QueryMembers members = new QueryMembers(head.text(head.queryStart(), head.queryEnd()), json);
             if (head.method() == Method.GET) {
@@ -88,7 +88,7 @@ public final class GraphqlFilter implements Filter {
     private static void checkPost(FilterContext exchange, QueryMembers members) throws GraphqlRejection {
         if (exchange.head().method() != Method.POST) {
             exchange.response().addHeader("Allow", "GET, POST");
-            throw new GraphqlRejection(GraphqlRefusals.METHOD);
+            throw new GraphqlRejection(GraphqlProblems.METHOD);
         }
         if (!members.isEmpty()) {
             throw GraphqlRejection.request("A part of the request is in the URL, and another in the body");
@@ -100,7 +100,7 @@ public final class GraphqlFilter implements Filter {
         if (!plain || type == null || !type.essence().equals("application/json") || !type.isUtf8()) {
             exchange.response()
                     .addHeader(plain ? "Accept" : "Accept-Encoding", plain ? "application/json" : "identity");
-            throw new GraphqlRejection(GraphqlRefusals.TYPE);
+            throw new GraphqlRejection(GraphqlProblems.TYPE);
         }
     }
 
@@ -127,7 +127,7 @@ public final class GraphqlFilter implements Filter {
             return deny(exchange, e.problem());
         }
         boolean taken = workers.take(() -> work(exchange, source));
-        return taken ? Outcome.WAIT : deny(exchange, GraphqlRefusals.OVERLOADED);
+        return taken ? Outcome.WAIT : deny(exchange, GraphqlProblems.OVERLOADED);
     }
 
     private void work(FilterContext exchange, Source source) {
@@ -174,7 +174,7 @@ public final class GraphqlFilter implements Filter {
         for (Operation operation : found.operations()) {
             if (get && operation.kind() == Operation.Kind.MUTATION) {
                 exchange.response().addHeader("Allow", "POST");
-                return deny(exchange, GraphqlRefusals.METHOD);
+                return deny(exchange, GraphqlProblems.METHOD);
             }
         }
         if (found.replaces()) {
@@ -185,7 +185,7 @@ public final class GraphqlFilter implements Filter {
     }
 
     private static Outcome deny(FilterContext exchange, @Nullable Problem problem) {
-        exchange.deny(problem == null ? GraphqlRefusals.REQUEST : problem);
+        exchange.deny(problem == null ? GraphqlProblems.REQUEST : problem);
         return Outcome.ANSWERED;
     }
 

@@ -8,7 +8,7 @@ import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContractSource;
 import io.weir.policy.graphql.GraphqlPolicy.Persisted;
-import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
+import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryReader.ParsedQuery;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.Method;

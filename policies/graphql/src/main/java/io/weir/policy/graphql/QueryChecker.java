@@ -3,7 +3,7 @@ package io.weir.policy.graphql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
+import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryReader.ParsedQuery;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;
@@ -85,14 +85,14 @@ final class QueryChecker {
         String id = request.id();
         String text = id != null ? persisted.withId(id) : hash == null ? null : persisted.withHash(hash);
         if (text == null && (id != null || !persisted.automatic())) {
-            throw new GraphqlRejection(GraphqlRefusals.unknown(GraphqlRefusals.NOT_FOUND));
+            throw new GraphqlRejection(GraphqlProblems.unknown(GraphqlProblems.NOT_FOUND));
         }
         return text;
     }
 
     private void ownText(String query, @Nullable String hash) throws GraphqlRejection {
         if (persisted.only() && persisted.of(query) == null) {
-            throw new GraphqlRejection(GraphqlRefusals.unknown("PersistedQueryOnly"));
+            throw new GraphqlRejection(GraphqlProblems.unknown("PersistedQueryOnly"));
         }
         if (hash != null && !hash.equalsIgnoreCase(Sha256.hex(query))) {
             throw GraphqlRejection.request("sha256Hash does not match the query");
@@ -100,15 +100,15 @@ final class QueryChecker {
     }
 
     private void reject(Verdict verdict) throws GraphqlRejection {
-        Problem limit = GraphqlRefusals.LIMITS;
+        Problem limit = GraphqlProblems.LIMITS;
         if (verdict instanceof QueryLimits.Introspection) {
-            throw new GraphqlRejection(GraphqlRefusals.INTROSPECTION);
+            throw new GraphqlRejection(GraphqlProblems.INTROSPECTION);
         } else if (verdict instanceof TooDeep deep) {
             String why = "The query has depth " + deep.depth() + "; the limit is " + limits.depth() + " levels";
-            throw new GraphqlRejection(GraphqlRefusals.because(limit, why));
+            throw new GraphqlRejection(GraphqlProblems.because(limit, why));
         } else if (verdict instanceof TooCostly costly) {
             String why = "The query costs " + costly.cost() + "; at most " + limits.cost() + " is allowed";
-            throw new GraphqlRejection(GraphqlRefusals.because(limit, why));
+            throw new GraphqlRejection(GraphqlProblems.because(limit, why));
         }
     }
 

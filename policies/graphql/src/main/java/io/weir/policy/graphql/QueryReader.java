@@ -24,7 +24,7 @@ import graphql.parser.ParserOptions;
 import graphql.parser.exceptions.ParseCancelledException;
 import graphql.parser.exceptions.ParseCancelledTooDeepException;
 import graphql.parser.exceptions.ParseCancelledTooManyCharsException;
-import io.weir.policy.graphql.GraphqlRefusals.GraphqlRejection;
+import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.Operation.CircularFragments;
 import io.weir.policy.graphql.decide.Selection;
@@ -88,11 +88,11 @@ final class QueryReader {
     }
 
     private static GraphqlRejection syntax(String why) {
-        return new GraphqlRejection(GraphqlRefusals.because(GraphqlRefusals.SYNTAX, why));
+        return new GraphqlRejection(GraphqlProblems.because(GraphqlProblems.SYNTAX, why));
     }
 
     private static GraphqlRejection limits(String why) {
-        return new GraphqlRejection(GraphqlRefusals.because(GraphqlRefusals.LIMITS, why));
+        return new GraphqlRejection(GraphqlProblems.because(GraphqlProblems.LIMITS, why));
     }
 
     /** The state for one query. */

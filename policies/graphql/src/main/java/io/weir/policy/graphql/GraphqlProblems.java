@@ -8,7 +8,7 @@ import java.util.List;
  * GraphQL problems, each listed in {@code docs/errors.md}. Their {@code errors} have the {@code message} that GraphQL
  * clients expect.
  */
-final class GraphqlRefusals {
+final class GraphqlProblems {
     /** Signals clients to send the full query. */
     static final String NOT_FOUND = "PersistedQueryNotFound";
 
@@ -24,7 +24,7 @@ final class GraphqlRefusals {
     static final Problem WEBSOCKET = REQUEST.withDetail("Query limits cannot be enforced over a WebSocket");
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many queries are waiting to be read");
 
-    private GraphqlRefusals() {}
+    private GraphqlProblems() {}
 
     static Problem because(Problem problem, String message) {
         return problem.withDetail(message).withErrors(List.of(new Fault(Fault.In.MESSAGE, message, problem.title())));
@@ -52,7 +52,7 @@ final class GraphqlRefusals {
 
         /** For a malformed GraphQL request. */
         static GraphqlRejection request(String why) {
-            return new GraphqlRejection(GraphqlRefusals.because(GraphqlRefusals.REQUEST, why));
+            return new GraphqlRejection(GraphqlProblems.because(GraphqlProblems.REQUEST, why));
         }
     }
 }
