@@ -8,8 +8,8 @@ import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
-import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
-import io.weir.policy.grpc.JsonAnswer.JsonForm;
+import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
+import io.weir.policy.grpc.JsonAnswer.JsonStreamFormat;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.protocol.grpc.GrpcFrames;
@@ -34,14 +34,15 @@ final class JsonAnswerTest {
     private static BindingTable<MethodBinding> bindings() {
         try {
             return BindingReader.read(Library.FILES, List.of("weir.test.Library"));
-        } catch (BadDescriptors e) {
+        } catch (InvalidDescriptorsException e) {
             throw new IllegalStateException(e);
         }
     }
 
     private static JsonAnswer answer(String path) {
         MethodBinding binding = ((Found<MethodBinding>) BINDINGS.find("GET", path)).value();
-        return new JsonAnswer(binding, new MessageWriter(Library.TYPES), 100_000, JsonForm.LINES, "request-1", WORKERS);
+        return new JsonAnswer(
+                binding, new MessageWriter(Library.TYPES), 100_000, JsonStreamFormat.LINES, "request-1", WORKERS);
     }
 
     private static byte[] frame(String title) {
@@ -81,8 +82,8 @@ final class JsonAnswerTest {
     void aLargeMessageIsNotWrittenWhereWorkersHaveTooMuchToDo() {
         MethodBinding binding = ((Found<MethodBinding>) BINDINGS.find("GET", UNARY)).value();
         BoundedWork busy = new BoundedWork(Runnable::run, 1, 0);
-        JsonAnswer answer =
-                new JsonAnswer(binding, new MessageWriter(Library.TYPES), 100_000, JsonForm.LINES, "request-1", busy);
+        JsonAnswer answer = new JsonAnswer(
+                binding, new MessageWriter(Library.TYPES), 100_000, JsonStreamFormat.LINES, "request-1", busy);
         answer.onHead(Collected.head(200, GRPC), told);
         answer.onData(frame("x".repeat(90_000)), told);
         answer.onEnd(Collected.trailers("grpc-status: 0"), told);

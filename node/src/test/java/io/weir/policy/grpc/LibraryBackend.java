@@ -14,7 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weir.node.testkit.CallBackend;
-import io.weir.policy.grpc.Mismatch.At;
+import io.weir.policy.grpc.Mismatch.InputLocation;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -122,7 +122,7 @@ final class LibraryBackend {
     static byte[] message(String type, String json) {
         try {
             return new MessageReader(Library.TYPES, false)
-                    .read(Library.type(type), MessageJsonTest.tree(json), At.BODY)
+                    .read(Library.type(type), MessageJsonTest.tree(json), InputLocation.BODY)
                     .toByteArray();
         } catch (Mismatch e) {
             throw new IllegalArgumentException(json, e);
@@ -142,7 +142,7 @@ final class LibraryBackend {
             Message parsed = DynamicMessage.parseFrom(Library.type(type), message);
             return MessageJsonTest.tree(
                     new String(new MessageWriter(Library.TYPES).json(parsed), StandardCharsets.UTF_8));
-        } catch (InvalidProtocolBufferException | MessageWriter.NoJson e) {
+        } catch (InvalidProtocolBufferException | MessageWriter.UnrepresentableException e) {
             throw new IllegalArgumentException(type, e);
         }
     }

@@ -76,7 +76,7 @@ public enum GrpcCode {
 
     /**
      * The code for an intermediary's response without {@code grpc-status} (gRPC's http-grpc-status-mapping). Use {@link
-     * #ofOwn} for the gateway's own responses.
+     * #ofGatewayStatus} for the gateway's own responses.
      */
     public static GrpcCode ofHttp(int status) {
         return switch (status) {
@@ -90,7 +90,7 @@ public enum GrpcCode {
     }
 
     /** The code for one of the gateway's own problems. Clients retry only {@link #UNAVAILABLE}. */
-    public static GrpcCode ofOwn(int status) {
+    public static GrpcCode ofGatewayStatus(int status) {
         return switch (status) {
             case 400, 414, 415, 417, 422, 431 -> INVALID_ARGUMENT;
             case 401 -> UNAUTHENTICATED;

@@ -67,6 +67,6 @@ final class GrpcCodeTest {
         """)
     void anAnswerThatIsNoCallsBecomesACode(int status, GrpcCode foreign, GrpcCode own) {
         assertThat(GrpcCode.ofHttp(status)).isEqualTo(foreign);
-        assertThat(GrpcCode.ofOwn(status)).isEqualTo(own);
+        assertThat(GrpcCode.ofGatewayStatus(status)).isEqualTo(own);
     }
 }

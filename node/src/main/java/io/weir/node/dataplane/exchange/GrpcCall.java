@@ -208,7 +208,7 @@ final class GrpcCall {
 
     /** Prepares a local response without messages. Returns its body: the status for gRPC-Web, otherwise empty. */
     byte[] answer(Exchange exchange, int status, String message) {
-        GrpcCode own = GrpcCode.ofOwn(status);
+        GrpcCode own = GrpcCode.ofGatewayStatus(status);
         code = own;
         if (web != null) {
             return web.trailers(GrpcMessage.lines(own, message));

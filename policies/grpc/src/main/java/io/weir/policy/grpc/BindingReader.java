@@ -6,7 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
+import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.FieldPath.FieldNames;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.PathTemplate;
@@ -24,25 +24,27 @@ final class BindingReader {
     private BindingReader() {}
 
     /** @param services fully qualified names; methods without a rule are skipped */
-    static BindingTable<MethodBinding> read(DescriptorFiles files, List<String> services) throws BadDescriptors {
+    static BindingTable<MethodBinding> read(DescriptorFiles files, List<String> services)
+            throws InvalidDescriptorsException {
         BindingReader reader = new BindingReader();
         for (String name : services) {
             ServiceDescriptor service = files.service(name);
             if (service == null) {
-                throw new BadDescriptors("has no service " + name + "; it has " + String.join(", ", files.services()));
+                throw new InvalidDescriptorsException(
+                        "has no service " + name + "; it has " + String.join(", ", files.services()));
             }
             reader.any = false;
             for (MethodDescriptor method : service.getMethods()) {
                 reader.method(method);
             }
             if (!reader.any) {
-                throw new BadDescriptors("has no method with google.api.http in " + name);
+                throw new InvalidDescriptorsException("has no method with google.api.http in " + name);
             }
         }
         return reader.table.build();
     }
 
-    private void method(MethodDescriptor method) throws BadDescriptors {
+    private void method(MethodDescriptor method) throws InvalidDescriptorsException {
         if (!method.getOptions().hasExtension(AnnotationsProto.http)) {
             return;
         }
@@ -57,7 +59,7 @@ final class BindingReader {
         }
     }
 
-    private void rule(MethodDescriptor method, HttpRule rule) throws BadDescriptors {
+    private void rule(MethodDescriptor method, HttpRule rule) throws InvalidDescriptorsException {
         String verb =
                 switch (rule.getPatternCase()) {
                     case GET, PUT, POST, DELETE, PATCH -> rule.getPatternCase().name();
@@ -86,7 +88,7 @@ final class BindingReader {
         }
     }
 
-    private static PathTemplate template(MethodDescriptor method, String path) throws BadDescriptors {
+    private static PathTemplate template(MethodDescriptor method, String path) throws InvalidDescriptorsException {
         try {
             return PathTemplate.parse(path);
         } catch (PathTemplate.Malformed e) {
@@ -95,7 +97,7 @@ final class BindingReader {
     }
 
     private static MethodBinding binding(MethodDescriptor method, HttpRule rule, PathTemplate template)
-            throws BadDescriptors {
+            throws InvalidDescriptorsException {
         List<FieldPath> variables = new ArrayList<>();
         for (PathTemplate.Variable variable : template.variables()) {
             variables.add(variable(method, variable.field()));
@@ -110,7 +112,7 @@ final class BindingReader {
         return new MethodBinding(method, variables, all, body, answer);
     }
 
-    private static FieldPath variable(MethodDescriptor method, String names) throws BadDescriptors {
+    private static FieldPath variable(MethodDescriptor method, String names) throws InvalidDescriptorsException {
         FieldPath path = FieldPath.find(new FieldNames(), method.getInputType(), names);
         if (path == null) {
             throw bad(
@@ -126,7 +128,7 @@ final class BindingReader {
     }
 
     private static FieldDescriptor body(MethodDescriptor method, String name, List<FieldPath> variables)
-            throws BadDescriptors {
+            throws InvalidDescriptorsException {
         FieldDescriptor body = field(method, method.getInputType(), name, "body");
         FieldPath path = new FieldPath(List.of(body));
         if (variables.contains(path)) {
@@ -136,7 +138,7 @@ final class BindingReader {
     }
 
     private static FieldDescriptor field(MethodDescriptor method, Descriptor type, String name, String what)
-            throws BadDescriptors {
+            throws InvalidDescriptorsException {
         FieldDescriptor field = type.findFieldByName(name);
         if (field == null) {
             throw bad(method, "has the " + what + " \"" + name + "\", which is not a field of " + type.getFullName());
@@ -144,8 +146,8 @@ final class BindingReader {
         return field;
     }
 
-    private static BadDescriptors bad(MethodDescriptor method, String why) {
-        return new BadDescriptors("method " + method.getFullName() + ' ' + why);
+    private static InvalidDescriptorsException bad(MethodDescriptor method, String why) {
+        return new InvalidDescriptorsException("method " + method.getFullName() + ' ' + why);
     }
 
     /**
@@ -184,7 +186,7 @@ final class BindingReader {
         }
 
         /** Whether the response is a {@code google.api.HttpBody} rather than JSON. */
-        boolean answersRaw() {
+        boolean returnsRaw() {
             return answer.isPresent()
                     ? isRaw(answer.get())
                     : method.getOutputType().getFullName().equals(RAW);

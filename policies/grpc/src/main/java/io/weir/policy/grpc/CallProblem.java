@@ -5,7 +5,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
-import io.weir.policy.grpc.MessageWriter.NoJson;
+import io.weir.policy.grpc.MessageWriter.UnrepresentableException;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Problem;
 import java.io.IOException;
@@ -69,7 +69,7 @@ final class CallProblem {
     byte[] json() {
         try {
             return MessageWriter.json(this::write);
-        } catch (NoJson e) {
+        } catch (UnrepresentableException e) {
             throw new IllegalStateException("a problem cannot be serialized as JSON", e);
         }
     }
@@ -95,10 +95,10 @@ final class CallProblem {
     }
 
     /** Details of unknown types are passed on undecoded. */
-    private byte[] detail(Any detail) throws NoJson {
+    private byte[] detail(Any detail) throws UnrepresentableException {
         try {
             return messages.json(detail);
-        } catch (NoJson e) {
+        } catch (UnrepresentableException e) {
             return MessageWriter.json(out -> {
                 out.writeStartObject();
                 out.writeStringField("@type", detail.getTypeUrl());
@@ -122,7 +122,7 @@ final class CallProblem {
                 out.writeStringField("requestId", requestId);
                 out.writeEndObject();
             });
-        } catch (NoJson e) {
+        } catch (UnrepresentableException e) {
             throw new IllegalStateException("a problem cannot be serialized as JSON", e);
         }
     }

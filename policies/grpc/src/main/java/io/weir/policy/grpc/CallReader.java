@@ -8,7 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
-import io.weir.policy.grpc.Mismatch.At;
+import io.weir.policy.grpc.Mismatch.InputLocation;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.PathTemplate;
 import io.weir.protocol.http.value.PercentEncoding;
@@ -50,7 +50,7 @@ final class CallReader {
         }
         query(message, binding, query);
         if (!message.isInitialized()) {
-            throw new Mismatch(At.BODY, "lacks " + String.join(", ", message.findInitializationErrors()));
+            throw new Mismatch(InputLocation.BODY, "lacks " + String.join(", ", message.findInitializationErrors()));
         }
         return message.build();
     }
@@ -59,9 +59,9 @@ final class CallReader {
         Optional<FieldDescriptor> field = binding.body();
         Descriptor type = message.getDescriptorForType();
         if (body instanceof Json json && binding.bodyIsAll()) {
-            message.mergeFrom(messages.read(type, json.tree(), At.BODY));
+            message.mergeFrom(messages.read(type, json.tree(), InputLocation.BODY));
         } else if (body instanceof Json json && field.isPresent()) {
-            messages.set(message, field.get(), json.tree(), At.BODY);
+            messages.set(message, field.get(), json.tree(), InputLocation.BODY);
         } else if (body instanceof Raw raw && binding.bodyIsAll()) {
             message.mergeFrom(httpBody(type, raw));
         } else if (body instanceof Raw raw && field.isPresent()) {
@@ -81,7 +81,7 @@ final class CallReader {
     private static void variable(DynamicMessage.Builder message, Found<MethodBinding> found, int index)
             throws Mismatch {
         PathTemplate.Variable variable = found.template().variables().get(index);
-        At at = At.parameter("path", variable.field());
+        InputLocation at = InputLocation.parameter("path", variable.field());
         String sent = found.variable(index);
         // Encoded slashes must stay distinguishable from segment separators.
         String kept = variable.spansSegments() ? sent.replace("%2F", "%252F").replace("%2f", "%252f") : sent;
@@ -90,7 +90,7 @@ final class CallReader {
         path.put(message, Scalars.ofText(path.last(), text, at), at);
     }
 
-    private static String decoded(String text, At at, boolean plus) throws Mismatch {
+    private static String decoded(String text, InputLocation at, boolean plus) throws Mismatch {
         String decoded = PercentEncoding.decode(text, plus);
         if (decoded == null) {
             throw new Mismatch(at, "is not correctly encoded");
@@ -102,7 +102,7 @@ final class CallReader {
         Set<FieldPath> seen = new HashSet<>();
         for (QueryParameter pair : QueryParameter.in(query)) {
             if (!pair.isEmpty()) {
-                String name = decoded(pair.name(), At.parameter("query", ""), true);
+                String name = decoded(pair.name(), InputLocation.parameter("query", ""), true);
                 parameter(message, binding, name, pair.value(), seen);
             }
         }
@@ -111,7 +111,7 @@ final class CallReader {
     private void parameter(
             DynamicMessage.Builder message, MethodBinding binding, String name, String sent, Set<FieldPath> seen)
             throws Mismatch {
-        At at = At.parameter("query", name);
+        InputLocation at = InputLocation.parameter("query", name);
         FieldPath path =
                 binding.bodyIsAll() ? null : FieldPath.find(messages.names(), message.getDescriptorForType(), name);
         if (path == null) {
@@ -135,7 +135,7 @@ final class CallReader {
         path.put(message, value(path.last(), decoded(sent, at, true), at), at);
     }
 
-    private Object value(FieldDescriptor field, String text, At at) throws Mismatch {
+    private Object value(FieldDescriptor field, String text, InputLocation at) throws Mismatch {
         if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
             return Scalars.ofText(field, text, at);
         }

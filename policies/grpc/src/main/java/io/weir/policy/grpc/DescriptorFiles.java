@@ -61,13 +61,13 @@ final class DescriptorFiles {
     }
 
     /** @param set a {@code google.protobuf.FileDescriptorSet}, as {@code protoc --descriptor_set_out} writes it */
-    static DescriptorFiles read(byte[] set) throws BadDescriptors {
+    static DescriptorFiles read(byte[] set) throws InvalidDescriptorsException {
         DescriptorFiles files = new DescriptorFiles();
         for (FileDescriptorProto file : parse(set).getFileList()) {
             files.texts.put(file.getName(), file);
         }
         if (files.texts.isEmpty()) {
-            throw new BadDescriptors("is empty");
+            throw new InvalidDescriptorsException("is empty");
         }
         for (String name : files.texts.keySet()) {
             files.build(name, 0);
@@ -75,24 +75,24 @@ final class DescriptorFiles {
         return files;
     }
 
-    private static FileDescriptorSet parse(byte[] set) throws BadDescriptors {
+    private static FileDescriptorSet parse(byte[] set) throws InvalidDescriptorsException {
         ExtensionRegistry extensions = ExtensionRegistry.newInstance();
         AnnotationsProto.registerAllExtensions(extensions);
         try {
             return FileDescriptorSet.parseFrom(set, extensions);
         } catch (InvalidProtocolBufferException e) {
-            throw new BadDescriptors("is not a descriptor set; protoc --descriptor_set_out makes one");
+            throw new InvalidDescriptorsException("is not a descriptor set; protoc --descriptor_set_out makes one");
         }
     }
 
-    private FileDescriptor build(String name, int depth) throws BadDescriptors {
+    private FileDescriptor build(String name, int depth) throws InvalidDescriptorsException {
         FileDescriptor done = built.get(name);
         if (done != null) {
             return done;
         }
         FileDescriptorProto text = texts.get(name);
         if (text == null || depth > MAX_DEEP) {
-            throw new BadDescriptors(
+            throw new InvalidDescriptorsException(
                     text == null
                             ? "lacks " + name + "; protoc needs --include_imports"
                             : "has files that import each other: " + name);
@@ -106,7 +106,7 @@ final class DescriptorFiles {
             built.put(name, file);
             return file;
         } catch (DescriptorValidationException e) {
-            throw new BadDescriptors("is incomplete: " + e.getMessage());
+            throw new InvalidDescriptorsException("is incomplete: " + e.getMessage());
         }
     }
 
@@ -151,10 +151,10 @@ final class DescriptorFiles {
     }
 
     /** An unusable descriptor set. The message is meant to follow the file name. */
-    static final class BadDescriptors extends Exception {
+    static final class InvalidDescriptorsException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        BadDescriptors(String message) {
+        InvalidDescriptorsException(String message) {
             super(message);
         }
     }

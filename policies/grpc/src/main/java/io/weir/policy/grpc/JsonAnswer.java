@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
-import io.weir.policy.grpc.MessageWriter.NoJson;
+import io.weir.policy.grpc.MessageWriter.UnrepresentableException;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcFrames;
 import io.weir.protocol.http.ParsedResponse;
@@ -31,7 +31,7 @@ final class JsonAnswer implements AnswerTranslation {
     private final MessageWriter messages;
     private final BoundedWork workers;
     private final GrpcFrames frames;
-    private final JsonForm form;
+    private final JsonStreamFormat form;
     private final String requestId;
     private CallFields head = CallFields.of(new byte[0]);
     private byte @Nullable [] only;
@@ -42,7 +42,7 @@ final class JsonAnswer implements AnswerTranslation {
             MethodBinding binding,
             MessageWriter messages,
             int mostBytes,
-            JsonForm form,
+            JsonStreamFormat form,
             String requestId,
             BoundedWork workers) {
         this.binding = binding;
@@ -72,7 +72,7 @@ final class JsonAnswer implements AnswerTranslation {
         frames.add(data, 0, data.length);
         try {
             messages(to);
-        } catch (NoJson e) {
+        } catch (UnrepresentableException e) {
             bad("The response message " + e.getMessage(), to);
         } catch (InvalidProtocolBufferException e) {
             bad(
@@ -82,7 +82,7 @@ final class JsonAnswer implements AnswerTranslation {
         }
     }
 
-    private void messages(Answer to) throws InvalidProtocolBufferException, NoJson {
+    private void messages(Answer to) throws InvalidProtocolBufferException, UnrepresentableException {
         while (true) {
             switch (frames.next()) {
                 case NOTHING -> {
@@ -106,7 +106,7 @@ final class JsonAnswer implements AnswerTranslation {
     }
 
     /** Returns false if the response has ended. */
-    private boolean message(Answer to) throws InvalidProtocolBufferException, NoJson {
+    private boolean message(Answer to) throws InvalidProtocolBufferException, UnrepresentableException {
         if (frames.flags() != 0) {
             bad("A message is compressed, which was not requested", to);
             return false;
@@ -142,7 +142,7 @@ final class JsonAnswer implements AnswerTranslation {
         return DynamicMessage.parseFrom(binding.method().getOutputType(), message);
     }
 
-    private byte[] json(Message message) throws NoJson {
+    private byte[] json(Message message) throws UnrepresentableException {
         return binding.answer().isPresent()
                 ? messages.json(message, binding.answer().get())
                 : messages.json(message);
@@ -184,13 +184,13 @@ final class JsonAnswer implements AnswerTranslation {
 
     private void whole(byte[] bytes, Answer to) {
         if (bytes.length <= SMALL) {
-            written(bytes).tell(to);
+            written(bytes).send(to);
             return;
         }
         Executor later = to.later();
         boolean taken = workers.take(() -> {
-            Telling written = written(bytes);
-            later.execute(() -> written.tell(to));
+            DeferredJson written = written(bytes);
+            later.execute(() -> written.send(to));
         });
         if (!taken) {
             problem(GrpcRefusals.OVERLOADED, to);
@@ -198,19 +198,19 @@ final class JsonAnswer implements AnswerTranslation {
     }
 
     /** A prepared response, computed on the loop or a worker. */
-    private interface Telling {
-        void tell(Answer to);
+    private interface DeferredJson {
+        void send(Answer to);
     }
 
-    private Telling written(byte[] bytes) {
+    private DeferredJson written(byte[] bytes) {
         try {
             Message message = parsed(bytes);
-            if (binding.answersRaw()) {
+            if (binding.returnsRaw()) {
                 return raw(message);
             }
             byte[] json = json(message);
             return to -> whole("application/json", json, to);
-        } catch (NoJson e) {
+        } catch (UnrepresentableException e) {
             return to -> bad("The response message " + e.getMessage(), to);
         } catch (InvalidProtocolBufferException e) {
             return to -> bad(
@@ -221,7 +221,7 @@ final class JsonAnswer implements AnswerTranslation {
     }
 
     /** {@code google.api.HttpBody}: {@code content_type} is 1, {@code data} 2. */
-    private Telling raw(Message message) {
+    private DeferredJson raw(Message message) {
         Message body = binding.answer().isPresent()
                 ? (Message) message.getField(binding.answer().get())
                 : message;
@@ -258,7 +258,7 @@ final class JsonAnswer implements AnswerTranslation {
     }
 
     /** The framing of streamed JSON messages. */
-    enum JsonForm {
+    enum JsonStreamFormat {
         /** One on each line. */
         LINES("application/x-ndjson", "", "\n", "{\"@error\":", "}\n"),
         /** Server-sent events (HTML standard, 9.2). */
@@ -270,7 +270,7 @@ final class JsonAnswer implements AnswerTranslation {
         private final byte[] beforeError;
         private final byte[] afterError;
 
-        JsonForm(String contentType, String before, String after, String beforeError, String afterError) {
+        JsonStreamFormat(String contentType, String before, String after, String beforeError, String afterError) {
             this.contentType = contentType;
             this.before = before.getBytes(StandardCharsets.US_ASCII);
             this.after = after.getBytes(StandardCharsets.US_ASCII);

@@ -8,9 +8,9 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
 import io.weir.policy.grpc.FieldPath.FieldNames;
-import io.weir.policy.grpc.Mismatch.At;
+import io.weir.policy.grpc.Mismatch.InputLocation;
 import io.weir.policy.grpc.WellKnown.MaskText;
-import io.weir.policy.grpc.WellKnown.TimeText;
+import io.weir.policy.grpc.WellKnown.ProtoTimes;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class MessageReader {
         return names;
     }
 
-    Message read(Descriptor type, JsonNode json, At at) throws Mismatch {
+    Message read(Descriptor type, JsonNode json, InputLocation at) throws Mismatch {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
         WellKnown kind = WellKnown.of(type);
         if (kind == WellKnown.NONE) {
@@ -48,7 +48,7 @@ final class MessageReader {
     }
 
     /** @param except a member to skip; empty for none */
-    void members(Message.Builder message, JsonNode json, At at, String except) throws Mismatch {
+    void members(Message.Builder message, JsonNode json, InputLocation at, String except) throws Mismatch {
         if (!json.isObject()) {
             throw new Mismatch(at, "is not an object");
         }
@@ -56,7 +56,7 @@ final class MessageReader {
             if (!except.isEmpty() && member.getKey().equals(except)) {
                 continue;
             }
-            At place = at.member(member.getKey());
+            InputLocation place = at.member(member.getKey());
             FieldDescriptor field = names.find(message.getDescriptorForType(), member.getKey());
             if (field != null) {
                 once(field, member.getKey(), json, place);
@@ -70,14 +70,14 @@ final class MessageReader {
     }
 
     /** Rejects a field given under both its names, which parsers resolve differently. */
-    private static void once(FieldDescriptor field, String name, JsonNode json, At at) throws Mismatch {
+    private static void once(FieldDescriptor field, String name, JsonNode json, InputLocation at) throws Mismatch {
         if (!name.equals(field.getJsonName()) && json.has(field.getJsonName())) {
             throw new Mismatch(at, "appears twice, also as " + field.getJsonName());
         }
     }
 
     /** Allows only one field of a oneof. */
-    void set(Message.Builder message, FieldDescriptor field, JsonNode json, At at) throws Mismatch {
+    void set(Message.Builder message, FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
         if (json.isNull() && !takesNull(field)) {
             return;
         }
@@ -108,7 +108,8 @@ final class MessageReader {
                 && field.getEnumType().getFullName().equals(Scalars.NULL_VALUE);
     }
 
-    private void items(Message.Builder message, FieldDescriptor field, JsonNode json, At at) throws Mismatch {
+    private void items(Message.Builder message, FieldDescriptor field, JsonNode json, InputLocation at)
+            throws Mismatch {
         if (!json.isArray()) {
             throw new Mismatch(at, "is not an array");
         }
@@ -118,7 +119,8 @@ final class MessageReader {
         }
     }
 
-    private void entries(Message.Builder message, FieldDescriptor field, JsonNode json, At at) throws Mismatch {
+    private void entries(Message.Builder message, FieldDescriptor field, JsonNode json, InputLocation at)
+            throws Mismatch {
         if (!json.isObject()) {
             throw new Mismatch(at, "is not an object");
         }
@@ -126,7 +128,7 @@ final class MessageReader {
         FieldDescriptor key = entry.findFieldByNumber(1);
         FieldDescriptor value = entry.findFieldByNumber(2);
         for (Map.Entry<String, JsonNode> member : json.properties()) {
-            At place = at.member(member.getKey());
+            InputLocation place = at.member(member.getKey());
             message.addRepeatedField(
                     field,
                     DynamicMessage.newBuilder(entry)
@@ -137,7 +139,7 @@ final class MessageReader {
     }
 
     /** Parses a single value or one element of a repeated field. */
-    Object value(FieldDescriptor field, JsonNode json, At at) throws Mismatch {
+    Object value(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             if (json.isNull() && WellKnown.of(field.getMessageType()) != WellKnown.VALUE) {
                 throw new Mismatch(at, "is null");
@@ -164,12 +166,12 @@ final class MessageReader {
             this.types = types;
         }
 
-        void read(WellKnown kind, DynamicMessage.Builder message, JsonNode json, At at) throws Mismatch {
+        void read(WellKnown kind, DynamicMessage.Builder message, JsonNode json, InputLocation at) throws Mismatch {
             switch (kind) {
                 case TIMESTAMP ->
-                    moment(message, TimeText.timestamp(Scalars.text(json, at)), at, "is not an RFC 3339 timestamp");
+                    moment(message, ProtoTimes.timestamp(Scalars.text(json, at)), at, "is not an RFC 3339 timestamp");
                 case DURATION ->
-                    moment(message, TimeText.duration(Scalars.text(json, at)), at, "is not a duration such as 1.5s");
+                    moment(message, ProtoTimes.duration(Scalars.text(json, at)), at, "is not a duration such as 1.5s");
                 case FIELD_MASK -> mask(message, json, at);
                 case WRAPPER -> {
                     FieldDescriptor value = field(message, 1);
@@ -199,7 +201,8 @@ final class MessageReader {
             return message.getDescriptorForType().findFieldByNumber(number);
         }
 
-        private static void moment(Message.Builder message, TimeText.@Nullable Moment moment, At at, String otherwise)
+        private static void moment(
+                Message.Builder message, ProtoTimes.@Nullable Moment moment, InputLocation at, String otherwise)
                 throws Mismatch {
             if (moment == null) {
                 throw new Mismatch(at, otherwise);
@@ -208,7 +211,7 @@ final class MessageReader {
             message.setField(field(message, 2), moment.nanos());
         }
 
-        private static void mask(Message.Builder message, JsonNode json, At at) throws Mismatch {
+        private static void mask(Message.Builder message, JsonNode json, InputLocation at) throws Mismatch {
             List<String> paths = MaskText.paths(Scalars.text(json, at));
             if (paths == null) {
                 throw new Mismatch(at, "is not a list of fields such as a,b.cD");
@@ -219,7 +222,7 @@ final class MessageReader {
         }
 
         /** Field numbers of {@code kind}: null 1, number 2, string 3, bool 4, struct 5, list 6. */
-        private void value(Message.Builder message, JsonNode json, At at) throws Mismatch {
+        private void value(Message.Builder message, JsonNode json, InputLocation at) throws Mismatch {
             int number =
                     switch (json.getNodeType()) {
                         case NULL -> 1;
@@ -233,7 +236,7 @@ final class MessageReader {
             message.setField(kind, messages.value(kind, json, at));
         }
 
-        private void any(Message.Builder message, JsonNode json, At at) throws Mismatch {
+        private void any(Message.Builder message, JsonNode json, InputLocation at) throws Mismatch {
             if (json.isObject() && json.isEmpty()) {
                 return;
             }
@@ -247,13 +250,13 @@ final class MessageReader {
             message.setField(field(message, 2), value.toByteString());
         }
 
-        private Message fields(Descriptor type, JsonNode json, At at) throws Mismatch {
+        private Message fields(Descriptor type, JsonNode json, InputLocation at) throws Mismatch {
             DynamicMessage.Builder value = DynamicMessage.newBuilder(type);
             messages.members(value, json, at, TYPE);
             return value.buildPartial();
         }
 
-        private Message inner(Descriptor type, JsonNode json, At at) throws Mismatch {
+        private Message inner(Descriptor type, JsonNode json, InputLocation at) throws Mismatch {
             JsonNode value = json.get(VALUE);
             if (value == null || json.size() != 2 && !messages.ignoresUnknown()) {
                 throw new Mismatch(at, "is not @type and value");

@@ -12,7 +12,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
 import io.weir.policy.grpc.WellKnown.MaskText;
-import io.weir.policy.grpc.WellKnown.TimeText;
+import io.weir.policy.grpc.WellKnown.ProtoTimes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Base64;
@@ -36,10 +36,10 @@ final class MessageWriter {
     }
 
     /** A message has no JSON representation. Expected, so it carries no stack trace. */
-    static final class NoJson extends IOException {
+    static final class UnrepresentableException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        NoJson(String message) {
+        UnrepresentableException(String message) {
             super(message);
         }
 
@@ -49,17 +49,17 @@ final class MessageWriter {
         }
     }
 
-    /** @throws NoJson when a value has no form in JSON */
-    byte[] json(Message message) throws NoJson {
+    /** @throws UnrepresentableException when a value has no form in JSON */
+    byte[] json(Message message) throws UnrepresentableException {
         return json(out -> write(out, message));
     }
 
     /**
      * Writes one field, or its default if unset.
      *
-     * @throws NoJson if a value has no JSON representation
+     * @throws UnrepresentableException if a value has no JSON representation
      */
-    byte[] json(Message message, FieldDescriptor field) throws NoJson {
+    byte[] json(Message message, FieldDescriptor field) throws UnrepresentableException {
         return json(out -> {
             boolean missing = field.hasPresence() && !message.hasField(field);
             if (missing && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
@@ -74,15 +74,15 @@ final class MessageWriter {
         void to(JsonGenerator out) throws IOException;
     }
 
-    static byte[] json(Writing writing) throws NoJson {
+    static byte[] json(Writing writing) throws UnrepresentableException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
             out.disable(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
             writing.to(out);
-        } catch (NoJson e) {
+        } catch (UnrepresentableException e) {
             throw e;
         } catch (IOException e) {
-            throw new NoJson("cannot be written as JSON");
+            throw new UnrepresentableException("cannot be written as JSON");
         }
         return bytes.toByteArray();
     }
@@ -202,14 +202,14 @@ final class MessageWriter {
         void write(WellKnown kind, JsonGenerator out, MessageOrBuilder message) throws IOException {
             switch (kind) {
                 case TIMESTAMP -> {
-                    TimeText.Moment moment = moment(message);
+                    ProtoTimes.Moment moment = moment(message);
                     out.writeString(
-                            good(moment.isTimestamp() ? TimeText.timestamp(moment) : null, "a time out of range"));
+                            good(moment.isTimestamp() ? ProtoTimes.timestamp(moment) : null, "a time out of range"));
                 }
                 case DURATION -> {
-                    TimeText.Moment moment = moment(message);
+                    ProtoTimes.Moment moment = moment(message);
                     out.writeString(
-                            good(moment.isDuration() ? TimeText.duration(moment) : null, "a duration out of range"));
+                            good(moment.isDuration() ? ProtoTimes.duration(moment) : null, "a duration out of range"));
                 }
                 case FIELD_MASK ->
                     out.writeString(
@@ -233,15 +233,15 @@ final class MessageWriter {
             return message.getField(field(message, number));
         }
 
-        private static String good(@Nullable String text, String otherwise) throws NoJson {
+        private static String good(@Nullable String text, String otherwise) throws UnrepresentableException {
             if (text == null) {
-                throw new NoJson("has " + otherwise);
+                throw new UnrepresentableException("has " + otherwise);
             }
             return text;
         }
 
-        private static TimeText.Moment moment(MessageOrBuilder message) {
-            return new TimeText.Moment((Long) value(message, 1), (Integer) value(message, 2));
+        private static ProtoTimes.Moment moment(MessageOrBuilder message) {
+            return new ProtoTimes.Moment((Long) value(message, 1), (Integer) value(message, 2));
         }
 
         private static List<String> paths(MessageOrBuilder message) {
@@ -252,11 +252,11 @@ final class MessageWriter {
         private void value(JsonGenerator out, MessageOrBuilder message) throws IOException {
             Map<FieldDescriptor, Object> set = message.getAllFields();
             if (set.isEmpty()) {
-                throw new NoJson("has an empty google.protobuf.Value");
+                throw new UnrepresentableException("has an empty google.protobuf.Value");
             }
             Map.Entry<FieldDescriptor, Object> kind = set.entrySet().iterator().next();
             if (kind.getValue() instanceof Double number && !Double.isFinite(number)) {
-                throw new NoJson("has a google.protobuf.Value that is not a JSON number");
+                throw new UnrepresentableException("has a google.protobuf.Value that is not a JSON number");
             }
             messages.value(out, kind.getKey(), kind.getValue());
         }
@@ -270,12 +270,13 @@ final class MessageWriter {
             }
             Descriptor type = types.find(url);
             if (type == null) {
-                throw new NoJson("has a google.protobuf.Any of a type that is not in the descriptors: " + url);
+                throw new UnrepresentableException(
+                        "has a google.protobuf.Any of a type that is not in the descriptors: " + url);
             }
             Message inner = parse(type, (ByteString) value(message, 2), url);
             int depth = depth(out);
             if (depth > MAX_ANYS) {
-                throw new NoJson("has google.protobuf.Any nested too deeply");
+                throw new UnrepresentableException("has google.protobuf.Any nested too deeply");
             }
             out.writeStartObject(inner);
             out.writeStringField("@type", url);
@@ -297,11 +298,11 @@ final class MessageWriter {
             return depth;
         }
 
-        private static Message parse(Descriptor type, ByteString bytes, String url) throws NoJson {
+        private static Message parse(Descriptor type, ByteString bytes, String url) throws UnrepresentableException {
             try {
                 return DynamicMessage.parseFrom(type, bytes);
             } catch (InvalidProtocolBufferException e) {
-                throw new NoJson("has a google.protobuf.Any that is not a valid " + url);
+                throw new UnrepresentableException("has a google.protobuf.Any that is not a valid " + url);
             }
         }
     }

@@ -10,7 +10,7 @@ final class Mismatch extends Exception {
 
     private final transient Fault fault;
 
-    Mismatch(At at, String expected) {
+    Mismatch(InputLocation at, String expected) {
         super(expected, null, false, false);
         fault = at.fault(expected);
     }
@@ -25,22 +25,22 @@ final class Mismatch extends Exception {
      * @param outer null for a parameter or the whole body
      * @param name the parameter, or the member or index in {@code outer}
      */
-    record At(@Nullable At outer, String name) {
+    record InputLocation(@Nullable InputLocation outer, String name) {
         /** The whole body. */
-        static final At BODY = new At(null, "");
+        static final InputLocation BODY = new InputLocation(null, "");
 
         private static final int MAX_LENGTH = 200;
 
-        static At parameter(String kind, String name) {
-            return new At(null, kind + ':' + name);
+        static InputLocation parameter(String kind, String name) {
+            return new InputLocation(null, kind + ':' + name);
         }
 
-        At member(String member) {
-            return new At(this, member);
+        InputLocation member(String member) {
+            return new InputLocation(this, member);
         }
 
-        At item(int index) {
-            return new At(this, Integer.toString(index));
+        InputLocation item(int index) {
+            return new InputLocation(this, Integer.toString(index));
         }
 
         Fault fault(String detail) {

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.weir.policy.grpc.Mismatch.At;
+import io.weir.policy.grpc.Mismatch.InputLocation;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses scalar values according to the Protobuf JSON mapping. */
 final class Scalars {
-    private static final BigInteger INT_LEAST = BigInteger.valueOf(Integer.MIN_VALUE);
+    private static final BigInteger INT_MIN = BigInteger.valueOf(Integer.MIN_VALUE);
     private static final BigInteger INT_MOST = BigInteger.valueOf(Integer.MAX_VALUE);
     private static final BigInteger UINT_MOST = BigInteger.valueOf(0xffffffffL);
     private static final BigInteger LONG_LEAST = BigInteger.valueOf(Long.MIN_VALUE);
@@ -31,13 +31,13 @@ final class Scalars {
     private Scalars() {}
 
     /** Converts to the field's Java representation. */
-    static Object ofJson(FieldDescriptor field, JsonNode json, At at) throws Mismatch {
+    static Object ofJson(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
         return switch (field.getJavaType()) {
             case INT -> integer(field, json, at);
             case LONG -> longInteger(field, json, at);
             case FLOAT -> single(json, at);
             case DOUBLE -> real(json, at);
-            case BOOLEAN -> truth(json, at);
+            case BOOLEAN -> bool(json, at);
             case STRING -> text(json, at);
             case BYTE_STRING -> bytes(json, at);
             case ENUM -> constant(field.getEnumType(), json, at);
@@ -46,26 +46,26 @@ final class Scalars {
     }
 
     /** Converts the text of a parameter. */
-    static Object ofText(FieldDescriptor field, String text, At at) throws Mismatch {
+    static Object ofText(FieldDescriptor field, String text, InputLocation at) throws Mismatch {
         if (field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN) {
             boolean yes = text.equals("true");
-            return truth(yes || text.equals("false") ? BooleanNode.valueOf(yes) : TextNode.valueOf(text), at);
+            return bool(yes || text.equals("false") ? BooleanNode.valueOf(yes) : TextNode.valueOf(text), at);
         }
         return ofJson(field, TextNode.valueOf(text), at);
     }
 
-    private static Object integer(FieldDescriptor field, JsonNode json, At at) throws Mismatch {
+    private static Object integer(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
         boolean unsigned =
                 field.getType() == FieldDescriptor.Type.UINT32 || field.getType() == FieldDescriptor.Type.FIXED32;
         BigInteger whole = NumberText.whole(
-                NumberText.of(json), unsigned ? BigInteger.ZERO : INT_LEAST, unsigned ? UINT_MOST : INT_MOST);
+                NumberText.of(json), unsigned ? BigInteger.ZERO : INT_MIN, unsigned ? UINT_MOST : INT_MOST);
         if (whole == null) {
             throw new Mismatch(at, "is not a 32-bit integer" + (unsigned ? " (unsigned)" : ""));
         }
         return whole.intValue();
     }
 
-    private static Object longInteger(FieldDescriptor field, JsonNode json, At at) throws Mismatch {
+    private static Object longInteger(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
         boolean unsigned =
                 field.getType() == FieldDescriptor.Type.UINT64 || field.getType() == FieldDescriptor.Type.FIXED64;
         BigInteger whole = NumberText.whole(
@@ -76,7 +76,7 @@ final class Scalars {
         return whole.longValue();
     }
 
-    private static Object real(JsonNode json, At at) throws Mismatch {
+    private static Object real(JsonNode json, InputLocation at) throws Mismatch {
         Double special = special(json);
         if (special != null) {
             return special;
@@ -89,7 +89,7 @@ final class Scalars {
         return value;
     }
 
-    private static Object single(JsonNode json, At at) throws Mismatch {
+    private static Object single(JsonNode json, InputLocation at) throws Mismatch {
         Double special = special(json);
         if (special != null) {
             return special.floatValue();
@@ -114,7 +114,7 @@ final class Scalars {
         };
     }
 
-    static Object truth(JsonNode json, At at) throws Mismatch {
+    static Object bool(JsonNode json, InputLocation at) throws Mismatch {
         if (!json.isBoolean()) {
             throw new Mismatch(at, "is neither true nor false");
         }
@@ -122,7 +122,7 @@ final class Scalars {
     }
 
     /** Rejects lone surrogates, which cannot be encoded for the backend. */
-    static String text(JsonNode json, At at) throws Mismatch {
+    static String text(JsonNode json, InputLocation at) throws Mismatch {
         if (!json.isTextual() || !isWhole(json.textValue())) {
             throw new Mismatch(at, "is not a string");
         }
@@ -146,7 +146,7 @@ final class Scalars {
     }
 
     /** Base64 in either alphabet, with padding or without. */
-    private static Object bytes(JsonNode json, At at) throws Mismatch {
+    private static Object bytes(JsonNode json, InputLocation at) throws Mismatch {
         String text = text(json, at);
         try {
             Base64.Decoder decoder =
@@ -158,14 +158,14 @@ final class Scalars {
     }
 
     /** Parses an enum by name or number. Open (proto3) enums accept any number. */
-    private static Object constant(EnumDescriptor type, JsonNode json, At at) throws Mismatch {
+    private static Object constant(EnumDescriptor type, JsonNode json, InputLocation at) throws Mismatch {
         if (json.isTextual()) {
             EnumValueDescriptor named = type.findValueByName(json.textValue());
             if (named != null) {
                 return named;
             }
         }
-        BigInteger number = NumberText.whole(NumberText.of(json), INT_LEAST, INT_MOST);
+        BigInteger number = NumberText.whole(NumberText.of(json), INT_MIN, INT_MOST);
         EnumValueDescriptor numbered = null;
         if (number != null) {
             numbered = type.isClosed() || type.getFullName().equals(NULL_VALUE)

@@ -13,9 +13,9 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
-import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
+import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
-import io.weir.policy.grpc.JsonAnswer.JsonForm;
+import io.weir.policy.grpc.JsonAnswer.JsonStreamFormat;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.BindingTable.Lookup;
@@ -58,7 +58,7 @@ public final class TranscodeFilter implements Filter {
         byte[] set = files.read(policy.descriptors(), MAX_DESCRIPTORS);
         try {
             return new TranscodeFilter(Transcoder.of(set, policy), workers);
-        } catch (BadDescriptors e) {
+        } catch (InvalidDescriptorsException e) {
             throw new StagingException(policy.descriptors() + ": " + e.getMessage());
         }
     }
@@ -180,8 +180,9 @@ public final class TranscodeFilter implements Filter {
             return deny(exchange, late);
         }
         exchange.body().replace(frame);
-        JsonForm form =
-                MediaChoice.accepts(exchange.head(), JsonForm.EVENTS.contentType()) ? JsonForm.EVENTS : JsonForm.LINES;
+        JsonStreamFormat form = MediaChoice.accepts(exchange.head(), JsonStreamFormat.EVENTS.contentType())
+                ? JsonStreamFormat.EVENTS
+                : JsonStreamFormat.LINES;
         String requestId = exchange.requestId();
         exchange.response().translate(() -> transcoder.answer(binding, form, requestId, workers));
         return Outcome.CONTINUE;
@@ -212,7 +213,7 @@ public final class TranscodeFilter implements Filter {
             this.limits = new JsonLimits(MAX_DEEP, mostBytes, mostBytes, mostBytes, MAX_NAME_LENGTH, false);
         }
 
-        static Transcoder of(byte[] descriptorSet, GrpcPolicy.Transcode policy) throws BadDescriptors {
+        static Transcoder of(byte[] descriptorSet, GrpcPolicy.Transcode policy) throws InvalidDescriptorsException {
             DescriptorFiles files = DescriptorFiles.read(descriptorSet);
             TypeTable types = files.types();
             return new Transcoder(
@@ -268,7 +269,7 @@ public final class TranscodeFilter implements Filter {
         }
 
         /** @param workers serialize large messages */
-        AnswerTranslation answer(MethodBinding binding, JsonForm form, String requestId, BoundedWork workers) {
+        AnswerTranslation answer(MethodBinding binding, JsonStreamFormat form, String requestId, BoundedWork workers) {
             return new JsonAnswer(binding, answers, mostBytes, form, requestId, workers);
         }
     }

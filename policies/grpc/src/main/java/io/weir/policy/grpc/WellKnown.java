@@ -106,7 +106,7 @@ enum WellKnown {
     }
 
     /** The text forms of {@code google.protobuf.Timestamp} and {@code Duration}. */
-    static final class TimeText {
+    static final class ProtoTimes {
         /** 0001-01-01T00:00:00Z and 9999-12-31T23:59:59Z. */
         private static final long FIRST_SECOND = -62_135_596_800L;
 
@@ -116,7 +116,7 @@ enum WellKnown {
         private static final int SECOND_NANOS = 1_000_000_000;
         private static final int DATE_AND_TIME = "0001-01-01T00:00:00".length();
 
-        private TimeText() {}
+        private ProtoTimes() {}
 
         /** Seconds and nanoseconds, which have the same sign in a duration. */
         record Moment(long seconds, int nanos) {

@@ -9,7 +9,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.TextFormat;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
-import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
+import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -77,7 +77,7 @@ final class BindingReaderTest {
     void aRuleThatCannotMeanAnythingIsRefused(String rule, String why) throws Exception {
         DescriptorFiles files = files(rule);
         assertThatThrownBy(() -> BindingReader.read(files, List.of("t.S")))
-                .isInstanceOf(BadDescriptors.class)
+                .isInstanceOf(InvalidDescriptorsException.class)
                 .hasMessage(why);
     }
 

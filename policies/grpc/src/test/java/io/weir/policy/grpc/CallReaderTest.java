@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.weir.policy.grpc.BindingReader.MethodBinding;
-import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
+import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ final class CallReaderTest {
     private static BindingTable<MethodBinding> bindings() {
         try {
             return BindingReader.read(Library.FILES, List.of("weir.test.Library"));
-        } catch (BadDescriptors e) {
+        } catch (InvalidDescriptorsException e) {
             throw new IllegalStateException(e);
         }
     }
@@ -44,7 +44,7 @@ final class CallReaderTest {
         try {
             String json = new String(new MessageWriter(Library.TYPES).json(message), StandardCharsets.UTF_8);
             return found.value().method().getName() + ' ' + json;
-        } catch (MessageWriter.NoJson e) {
+        } catch (MessageWriter.UnrepresentableException e) {
             throw new AssertionError(e);
         }
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.weir.policy.grpc.DescriptorFiles.BadDescriptors;
+import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +29,7 @@ final class Library {
     private static DescriptorFiles read() {
         try {
             return DescriptorFiles.read(bytes());
-        } catch (BadDescriptors e) {
+        } catch (InvalidDescriptorsException e) {
             throw new IllegalStateException(e);
         }
     }

@@ -14,7 +14,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
-import io.weir.policy.grpc.Mismatch.At;
+import io.weir.policy.grpc.Mismatch.InputLocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -38,7 +38,7 @@ final class MessageJsonTest {
     };
 
     private static Message read(String json) throws Mismatch {
-        return READER.read(EVERYTHING, tree(json), At.BODY);
+        return READER.read(EVERYTHING, tree(json), InputLocation.BODY);
     }
 
     static JsonNode tree(String json) {
@@ -203,7 +203,8 @@ final class MessageJsonTest {
     void whatNoFieldHasIsSkippedWhereThatIsWanted() throws Mismatch {
         MessageReader lenient = new MessageReader(Library.TYPES, true);
         String json = "{\"x\":1,\"nested\":{\"y\":{\"z\":[]},\"boolField\":true}}";
-        assertThat(lenient.read(EVERYTHING, tree(json), At.BODY)).isEqualTo(read("{\"nested\":{\"boolField\":true}}"));
+        assertThat(lenient.read(EVERYTHING, tree(json), InputLocation.BODY))
+                .isEqualTo(read("{\"nested\":{\"boolField\":true}}"));
     }
 
     @Test
@@ -213,13 +214,13 @@ final class MessageJsonTest {
                 .setField(any.findFieldByNumber(1), "x/no.Such")
                 .build();
         assertThatThrownBy(() -> WRITER.json(unknown))
-                .isInstanceOf(MessageWriter.NoJson.class)
+                .isInstanceOf(MessageWriter.UnrepresentableException.class)
                 .hasMessageContaining("x/no.Such");
         Descriptor time = Objects.requireNonNull(Library.TYPES.find("/google.protobuf.Timestamp"));
         Message late = DynamicMessage.newBuilder(time)
                 .setField(time.findFieldByNumber(1), Long.MAX_VALUE)
                 .build();
-        assertThatThrownBy(() -> WRITER.json(late)).isInstanceOf(MessageWriter.NoJson.class);
+        assertThatThrownBy(() -> WRITER.json(late)).isInstanceOf(MessageWriter.UnrepresentableException.class);
     }
 
     @Test
@@ -238,7 +239,7 @@ final class MessageJsonTest {
                 .setField(any.findFieldByNumber(2), inner)
                 .build();
         assertThatThrownBy(() -> WRITER.json(outer))
-                .isInstanceOf(MessageWriter.NoJson.class)
+                .isInstanceOf(MessageWriter.UnrepresentableException.class)
                 .hasMessageContaining("nested too deeply");
     }
 
