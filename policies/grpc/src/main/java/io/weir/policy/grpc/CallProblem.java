@@ -35,7 +35,7 @@ final class CallProblem {
     }
 
     /** @param fields the metadata that ended the call */
-    static CallProblem of(CallFields fields, GrpcCode code, MessageWriter messages, String requestId) {
+    static CallProblem of(CallMetadata fields, GrpcCode code, MessageWriter messages, String requestId) {
         return new CallProblem(messages, code, fields.message(), details(fields.details()), requestId);
     }
 

@@ -33,7 +33,7 @@ final class JsonAnswer implements AnswerTranslation {
     private final GrpcFrames frames;
     private final JsonStreamFormat form;
     private final String requestId;
-    private CallFields head = CallFields.of(new byte[0]);
+    private CallMetadata head = CallMetadata.of(new byte[0]);
     private byte @Nullable [] only;
     private boolean begun;
 
@@ -59,7 +59,7 @@ final class JsonAnswer implements AnswerTranslation {
 
     @Override
     public void onHead(ParsedResponse answer, Answer to) {
-        head = CallFields.of(answer);
+        head = CallMetadata.of(answer);
         if (answer.status() != OK || !head.isGrpc()) {
             bad("The response is not gRPC: HTTP status " + answer.status(), to);
         } else if (head.code() != null) {
@@ -150,10 +150,10 @@ final class JsonAnswer implements AnswerTranslation {
 
     @Override
     public void onEnd(byte[] trailers, Answer to) {
-        ended(CallFields.of(trailers), to);
+        ended(CallMetadata.of(trailers), to);
     }
 
-    private void ended(CallFields fields, Answer to) {
+    private void ended(CallMetadata fields, Answer to) {
         GrpcCode code = fields.code() == null ? GrpcCode.UNKNOWN : fields.code();
         if (code != GrpcCode.OK) {
             failed(CallProblem.of(fields, code, messages, requestId), to);
@@ -251,7 +251,7 @@ final class JsonAnswer implements AnswerTranslation {
 
     private void problem(Problem problem, Answer to) {
         byte[] json = CallProblem.json(problem, requestId);
-        head = CallFields.of(new byte[0]);
+        head = CallMetadata.of(new byte[0]);
         to.head(problem.status(), lines(CallProblem.CONTENT_TYPE, json.length, ""));
         to.body(json);
         to.end();

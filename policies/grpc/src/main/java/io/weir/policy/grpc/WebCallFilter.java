@@ -56,7 +56,7 @@ public final class WebCallFilter implements Filter {
 
         @Override
         public void onHead(ParsedResponse answer, Answer to) {
-            CallFields head = CallFields.of(answer);
+            CallMetadata head = CallMetadata.of(answer);
             boolean good = answer.status() == OK && head.isGrpc();
             String others = good ? head.others() : "";
             to.head(
@@ -79,7 +79,7 @@ public final class WebCallFilter implements Filter {
 
         @Override
         public void onEnd(byte[] trailers, Answer to) {
-            CallFields fields = CallFields.of(trailers);
+            CallMetadata fields = CallMetadata.of(trailers);
             String status = fields.code() == null
                     ? GrpcMessage.lines(GrpcCode.UNKNOWN, "The upstream sent no gRPC status")
                     : fields.status();

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param status the status header lines, with CRLF and lower-case names
  * @param others all other end-to-end header lines
  */
-record CallFields(String type, @Nullable GrpcCode code, String message, byte[] details, String status, String others) {
+record CallMetadata(
+        String type, @Nullable GrpcCode code, String message, byte[] details, String status, String others) {
     private static final byte[] NOTHING = {};
 
     /** Whether this is a gRPC response. */
@@ -29,7 +30,7 @@ record CallFields(String type, @Nullable GrpcCode code, String message, byte[] d
                 || type.startsWith("application/grpc;");
     }
 
-    static CallFields of(ParsedResponse head) {
+    static CallMetadata of(ParsedResponse head) {
         FieldTable fields = head.fields();
         Reading reading = new Reading();
         for (int field = 0; field < fields.count(); field++) {
@@ -46,7 +47,7 @@ record CallFields(String type, @Nullable GrpcCode code, String message, byte[] d
     }
 
     /** Parses CRLF-terminated lines. */
-    static CallFields of(byte[] trailers) {
+    static CallMetadata of(byte[] trailers) {
         Reading reading = new Reading();
         int start = 0;
         for (int i = 0; i < trailers.length; i++) {
@@ -103,8 +104,8 @@ record CallFields(String type, @Nullable GrpcCode code, String message, byte[] d
             }
         }
 
-        CallFields fields() {
-            return new CallFields(type, code, message, details, status.toString(), others.toString());
+        CallMetadata fields() {
+            return new CallMetadata(type, code, message, details, status.toString(), others.toString());
         }
     }
 }
