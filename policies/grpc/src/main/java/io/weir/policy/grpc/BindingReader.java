@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
-import io.weir.policy.grpc.FieldPath.FieldNames;
+import io.weir.policy.grpc.ProtoFieldPath.FieldNames;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.PathTemplate;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ final class BindingReader {
 
     private static MethodBinding binding(MethodDescriptor method, HttpRule rule, PathTemplate template)
             throws InvalidDescriptorsException {
-        List<FieldPath> variables = new ArrayList<>();
+        List<ProtoFieldPath> variables = new ArrayList<>();
         for (PathTemplate.Variable variable : template.variables()) {
             variables.add(variable(method, variable.field()));
         }
@@ -112,8 +112,8 @@ final class BindingReader {
         return new MethodBinding(method, variables, all, body, answer);
     }
 
-    private static FieldPath variable(MethodDescriptor method, String names) throws InvalidDescriptorsException {
-        FieldPath path = FieldPath.find(new FieldNames(), method.getInputType(), names);
+    private static ProtoFieldPath variable(MethodDescriptor method, String names) throws InvalidDescriptorsException {
+        ProtoFieldPath path = ProtoFieldPath.find(new FieldNames(), method.getInputType(), names);
         if (path == null) {
             throw bad(
                     method,
@@ -127,10 +127,10 @@ final class BindingReader {
         return path;
     }
 
-    private static FieldDescriptor body(MethodDescriptor method, String name, List<FieldPath> variables)
+    private static FieldDescriptor body(MethodDescriptor method, String name, List<ProtoFieldPath> variables)
             throws InvalidDescriptorsException {
         FieldDescriptor body = field(method, method.getInputType(), name, "body");
-        FieldPath path = new FieldPath(List.of(body));
+        ProtoFieldPath path = new ProtoFieldPath(List.of(body));
         if (variables.contains(path)) {
             throw bad(method, "has " + name + " in its path and as its body");
         }
@@ -160,7 +160,7 @@ final class BindingReader {
      */
     record MethodBinding(
             MethodDescriptor method,
-            List<FieldPath> variables,
+            List<ProtoFieldPath> variables,
             boolean bodyIsAll,
             Optional<FieldDescriptor> body,
             Optional<FieldDescriptor> answer) {

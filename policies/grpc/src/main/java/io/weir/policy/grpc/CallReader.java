@@ -86,7 +86,7 @@ final class CallReader {
         // Encoded slashes must stay distinguishable from segment separators.
         String kept = variable.spansSegments() ? sent.replace("%2F", "%252F").replace("%2f", "%252f") : sent;
         String text = decoded(kept, at, false);
-        FieldPath path = found.value().variables().get(index);
+        ProtoFieldPath path = found.value().variables().get(index);
         path.put(message, Scalars.ofText(path.last(), text, at), at);
     }
 
@@ -99,7 +99,7 @@ final class CallReader {
     }
 
     private void query(DynamicMessage.Builder message, MethodBinding binding, String query) throws Mismatch {
-        Set<FieldPath> seen = new HashSet<>();
+        Set<ProtoFieldPath> seen = new HashSet<>();
         for (QueryParameter pair : QueryParameter.in(query)) {
             if (!pair.isEmpty()) {
                 String name = decoded(pair.name(), InputLocation.parameter("query", ""), true);
@@ -109,18 +109,19 @@ final class CallReader {
     }
 
     private void parameter(
-            DynamicMessage.Builder message, MethodBinding binding, String name, String sent, Set<FieldPath> seen)
+            DynamicMessage.Builder message, MethodBinding binding, String name, String sent, Set<ProtoFieldPath> seen)
             throws Mismatch {
         InputLocation at = InputLocation.parameter("query", name);
-        FieldPath path =
-                binding.bodyIsAll() ? null : FieldPath.find(messages.names(), message.getDescriptorForType(), name);
+        ProtoFieldPath path = binding.bodyIsAll()
+                ? null
+                : ProtoFieldPath.find(messages.names(), message.getDescriptorForType(), name);
         if (path == null) {
             if (!messages.ignoresUnknown()) {
                 throw new Mismatch(at, binding.bodyIsAll() ? "belongs in the body" : "is not a field of the method");
             }
             return;
         }
-        for (FieldPath variable : binding.variables()) {
+        for (ProtoFieldPath variable : binding.variables()) {
             if (path.isWithin(variable)) {
                 throw new Mismatch(at, "is already set by the path");
             }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields at least one; all but the last are singular messages
  */
-record FieldPath(List<FieldDescriptor> fields) {
-    FieldPath {
+record ProtoFieldPath(List<FieldDescriptor> fields) {
+    ProtoFieldPath {
         fields = List.copyOf(fields);
     }
 
     /** Resolves a dotted path of JSON or proto names; null if there is no such field. */
-    static @Nullable FieldPath find(FieldNames known, Descriptor type, String path) {
+    static @Nullable ProtoFieldPath find(FieldNames known, Descriptor type, String path) {
         List<FieldDescriptor> fields = new ArrayList<>();
         Descriptor at = type;
         for (String name : path.split("\\.", -1)) {
@@ -35,7 +35,7 @@ record FieldPath(List<FieldDescriptor> fields) {
             boolean inner = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isRepeated();
             at = inner ? field.getMessageType() : null;
         }
-        return new FieldPath(fields);
+        return new ProtoFieldPath(fields);
     }
 
     FieldDescriptor last() {
@@ -43,7 +43,7 @@ record FieldPath(List<FieldDescriptor> fields) {
     }
 
     /** Whether this is {@code other}, or lies within it. */
-    boolean isWithin(FieldPath other) {
+    boolean isWithin(ProtoFieldPath other) {
         int length = other.fields.size();
         return fields.size() >= length && fields.subList(0, length).equals(other.fields);
     }
