@@ -193,7 +193,7 @@ final class JsonAnswer implements AnswerTranslation {
             later.execute(() -> written.send(to));
         });
         if (!taken) {
-            problem(GrpcRefusals.OVERLOADED, to);
+            problem(GrpcProblems.OVERLOADED, to);
         }
     }
 

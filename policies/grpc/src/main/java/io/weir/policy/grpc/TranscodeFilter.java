@@ -81,7 +81,7 @@ public final class TranscodeFilter implements Filter {
         }
         Found<MethodBinding> found = (Found<MethodBinding>) lookup;
         if (found.value().method().isClientStreaming()) {
-            return deny(exchange, GrpcRefusals.CLIENT_STREAM);
+            return deny(exchange, GrpcProblems.CLIENT_STREAM);
         }
         return exchange.body().length() == 0 ? call(exchange, found, new byte[0]) : body(exchange, found);
     }
@@ -104,26 +104,26 @@ public final class TranscodeFilter implements Filter {
 
     private static Outcome missed(FilterContext exchange, List<String> allowed) {
         if (allowed.isEmpty()) {
-            return deny(exchange, GrpcRefusals.NO_PATH);
+            return deny(exchange, GrpcProblems.NO_PATH);
         }
         exchange.response().addHeader("Allow", String.join(", ", allowed));
-        return deny(exchange, GrpcRefusals.NO_METHOD);
+        return deny(exchange, GrpcProblems.NO_METHOD);
     }
 
     private Outcome body(FilterContext exchange, Found<MethodBinding> found) {
         RequestHead head = exchange.head();
         MethodBinding binding = found.value();
         if (!binding.takesBody()) {
-            return deny(exchange, GrpcRefusals.NO_BODY_TAKEN);
+            return deny(exchange, GrpcProblems.NO_BODY_TAKEN);
         }
         if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
-            return deny(exchange, GrpcRefusals.ENCODED);
+            return deny(exchange, GrpcProblems.ENCODED);
         }
         MediaType type = MediaType.of(head);
         if (!binding.takesRaw() && (type == null || !type.isJson())) {
             exchange.response().addHeader("Accept", "application/json");
-            return deny(exchange, GrpcRefusals.WRONG_TYPE);
+            return deny(exchange, GrpcProblems.WRONG_TYPE);
         }
         Outcome collected = exchange.body().collect(transcoder.mostBytes(), () -> {
             Outcome outcome = collected(exchange, found);
@@ -148,7 +148,7 @@ public final class TranscodeFilter implements Filter {
             Transcoder.Result result = transcoder.call(found, query, body, type);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, found.value(), result)));
         });
-        return taken ? Outcome.WAIT : deny(exchange, GrpcRefusals.OVERLOADED);
+        return taken ? Outcome.WAIT : deny(exchange, GrpcProblems.OVERLOADED);
     }
 
     private Outcome call(FilterContext exchange, Found<MethodBinding> found, byte[] body) {
@@ -169,7 +169,7 @@ public final class TranscodeFilter implements Filter {
         byte[] frame = result.frame();
         Problem refused = result.refused();
         if (frame == null) {
-            return deny(exchange, refused == null ? GrpcRefusals.BAD_MESSAGE : refused);
+            return deny(exchange, refused == null ? GrpcProblems.BAD_MESSAGE : refused);
         }
         for (FieldName name : CLIENTS_OWN) {
             exchange.request().removeClientHeader(name);
@@ -264,8 +264,8 @@ public final class TranscodeFilter implements Filter {
 
         private static Problem refusal(Mismatch mismatch) {
             return mismatch.fault().in() == Problem.Fault.In.PARAMETER
-                    ? GrpcRefusals.BAD_PARAMETERS
-                    : GrpcRefusals.BAD_MESSAGE;
+                    ? GrpcProblems.BAD_PARAMETERS
+                    : GrpcProblems.BAD_MESSAGE;
         }
 
         /** @param workers serialize large messages */

@@ -31,7 +31,7 @@ public final class WebBodyFilter implements Filter {
         byte[] body = exchange.body().bytes();
         byte[] decoded = body == null ? null : WebText.decode(body);
         if (decoded == null) {
-            exchange.deny(GrpcRefusals.NOT_BASE64);
+            exchange.deny(GrpcProblems.NOT_BASE64);
             return Outcome.ANSWERED;
         }
         exchange.body().replace(decoded);

@@ -3,7 +3,7 @@ package io.weir.policy.grpc;
 import io.weir.protocol.http.Problem;
 
 /** Transcoding and gRPC-Web problems, each listed in {@code docs/errors.md}. */
-final class GrpcRefusals {
+final class GrpcProblems {
     static final Problem NO_PATH = Problem.of(404, "no-operation", "No matching operation");
     static final Problem NO_METHOD = Problem.of(405, "method-not-allowed", "Method not allowed");
     static final Problem CLIENT_STREAM = Problem.of(501, "not-implemented", "Not implemented")
@@ -18,5 +18,5 @@ final class GrpcRefusals {
             Problem.of(400, "bad-request", "The request is malformed").withDetail("The body is not valid Base64");
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many bodies are waiting to be read");
 
-    private GrpcRefusals() {}
+    private GrpcProblems() {}
 }
