@@ -15,7 +15,7 @@ import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
 import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
-import io.weir.policy.grpc.JsonAnswer.JsonStreamFormat;
+import io.weir.policy.grpc.TranscodedResponse.JsonStreamFormat;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.BindingTable.Lookup;
@@ -270,7 +270,7 @@ public final class TranscodeFilter implements Filter {
 
         /** @param workers serialize large messages */
         AnswerTranslation answer(MethodBinding binding, JsonStreamFormat form, String requestId, BoundedWork workers) {
-            return new JsonAnswer(binding, answers, mostBytes, form, requestId, workers);
+            return new TranscodedResponse(binding, answers, mostBytes, form, requestId, workers);
         }
     }
 }

@@ -9,7 +9,7 @@ import com.google.rpc.Status;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
 import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
-import io.weir.policy.grpc.JsonAnswer.JsonStreamFormat;
+import io.weir.policy.grpc.TranscodedResponse.JsonStreamFormat;
 import io.weir.policy.grpc.decide.BindingTable;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.protocol.grpc.GrpcFrames;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Answers of backends, good and bad ones, as JSON. */
-final class JsonAnswerTest {
+final class TranscodedResponseTest {
     private static final String GRPC = "content-type: application/grpc";
     private static final String UNARY = "/v1/books/a";
     private static final String STREAM = "/v1/shelves/a/books:watch";
@@ -39,9 +39,9 @@ final class JsonAnswerTest {
         }
     }
 
-    private static JsonAnswer answer(String path) {
+    private static TranscodedResponse answer(String path) {
         MethodBinding binding = ((Found<MethodBinding>) BINDINGS.find("GET", path)).value();
-        return new JsonAnswer(
+        return new TranscodedResponse(
                 binding, new MessageWriter(Library.TYPES), 100_000, JsonStreamFormat.LINES, "request-1", WORKERS);
     }
 
@@ -51,7 +51,7 @@ final class JsonAnswerTest {
 
     @Test
     void aMessageIsToldWhenItIsKnownToBeAll() {
-        JsonAnswer answer = answer(UNARY);
+        TranscodedResponse answer = answer(UNARY);
         answer.onHead(
                 Collected.head(
                         200, GRPC, "X-Shelf: 1", "grpc-encoding: identity", "content-encoding: gzip", "date: now"),
@@ -69,7 +69,7 @@ final class JsonAnswerTest {
     @Test
     void aLargeMessageIsWrittenByWorkers() {
         String title = "x".repeat(90_000);
-        JsonAnswer answer = answer(UNARY);
+        TranscodedResponse answer = answer(UNARY);
         answer.onHead(Collected.head(200, GRPC), told);
         answer.onData(frame(title), told);
         answer.onEnd(Collected.trailers("grpc-status: 0"), told);
@@ -82,7 +82,7 @@ final class JsonAnswerTest {
     void aLargeMessageIsNotWrittenWhereWorkersHaveTooMuchToDo() {
         MethodBinding binding = ((Found<MethodBinding>) BINDINGS.find("GET", UNARY)).value();
         BoundedWork busy = new BoundedWork(Runnable::run, 1, 0);
-        JsonAnswer answer = new JsonAnswer(
+        TranscodedResponse answer = new TranscodedResponse(
                 binding, new MessageWriter(Library.TYPES), 100_000, JsonStreamFormat.LINES, "request-1", busy);
         answer.onHead(Collected.head(200, GRPC), told);
         answer.onData(frame("x".repeat(90_000)), told);
@@ -93,7 +93,7 @@ final class JsonAnswerTest {
 
     @Test
     void messagesOfAStreamAreToldOneByOne() {
-        JsonAnswer answer = answer(STREAM);
+        TranscodedResponse answer = answer(STREAM);
         answer.onHead(Collected.head(200, GRPC), told);
         byte[] frame = frame("a");
         for (byte b : frame) {
@@ -146,7 +146,7 @@ final class JsonAnswerTest {
         none        | The response has no message
         """)
     void aBadMessageIsABadAnswer(String kind, String why) {
-        JsonAnswer answer = answer(UNARY);
+        TranscodedResponse answer = answer(UNARY);
         answer.onHead(Collected.head(200, GRPC), told);
         switch (kind) {
             case "compressed" -> answer.onData(GrpcFrames.frame(GrpcFrames.COMPRESSED, new byte[3]), told);
@@ -174,7 +174,7 @@ final class JsonAnswerTest {
 
     @Test
     void aStreamThatIsBadInItsMiddleIsCut() {
-        JsonAnswer answer = answer(STREAM);
+        TranscodedResponse answer = answer(STREAM);
         answer.onHead(Collected.head(200, GRPC), told);
         answer.onData(frame("a"), told);
         answer.onData(GrpcFrames.frame(2, new byte[3]), told);
@@ -194,7 +194,7 @@ final class JsonAnswerTest {
         x-a: 1          | 500
         """)
     void aCodeIsAStatusWhereverItStands(String line, int status) {
-        JsonAnswer answer = answer(UNARY);
+        TranscodedResponse answer = answer(UNARY);
         answer.onHead(Collected.head(200, GRPC, line, "grpc-message: no %C3%A4"), told);
         if (!told.isOver()) {
             answer.onEnd(Collected.trailers("x-b: 1"), told);
@@ -214,7 +214,7 @@ final class JsonAnswerTest {
                         .build()))
                 .build();
         String details = Base64.getEncoder().withoutPadding().encodeToString(status.toByteArray());
-        JsonAnswer answer = answer(UNARY);
+        TranscodedResponse answer = answer(UNARY);
         answer.onHead(Collected.head(200, GRPC, "grpc-status: 14", "grpc-status-details-bin: " + details), told);
         assertThat(told.lines()).contains("Retry-After: 3\r\n");
         assertThat(told.text())
@@ -239,7 +239,7 @@ final class JsonAnswerTest {
         Random random = new Random(seed);
         for (int turn = 0; turn < 3_000; turn++) {
             Collected one = new Collected();
-            JsonAnswer answer = answer(random.nextBoolean() ? UNARY : STREAM);
+            TranscodedResponse answer = answer(random.nextBoolean() ? UNARY : STREAM);
             answer.onHead(Collected.head(200, GRPC), one);
             for (int part = random.nextInt(4); part > 0 && !one.isOver(); part--) {
                 byte[] bytes = random.nextBoolean() ? frame("a") : new byte[random.nextInt(20)];

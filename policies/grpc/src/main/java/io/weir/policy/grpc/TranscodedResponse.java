@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Translates a gRPC response to JSON: a unary message whole, a stream message by message, an error as a problem. The
  * head is delayed until a message or status arrives, so that errors get an HTTP status.
  */
-final class JsonAnswer implements AnswerTranslation {
+final class TranscodedResponse implements AnswerTranslation {
     /** Takes about a millisecond on the loop. Larger unary messages go to a worker; streamed ones never do. */
     private static final int SMALL = 32 * 1024;
 
@@ -38,7 +38,7 @@ final class JsonAnswer implements AnswerTranslation {
     private boolean begun;
 
     /** @param mostBytes of one message */
-    JsonAnswer(
+    TranscodedResponse(
             MethodBinding binding,
             MessageWriter messages,
             int mostBytes,
