@@ -14,7 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.weir.node.testkit.CallBackend;
-import io.weir.policy.grpc.Mismatch.InputLocation;
+import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -124,7 +124,7 @@ final class LibraryBackend {
             return new MessageReader(Library.TYPES, false)
                     .read(Library.type(type), MessageJsonTest.tree(json), InputLocation.BODY)
                     .toByteArray();
-        } catch (Mismatch e) {
+        } catch (InvalidFieldException e) {
             throw new IllegalArgumentException(json, e);
         }
     }

@@ -8,7 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
-import io.weir.policy.grpc.Mismatch.InputLocation;
+import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.PathTemplate;
 import io.weir.protocol.http.value.PercentEncoding;
@@ -38,9 +38,9 @@ final class CallReader {
 
     /**
      * @param query the raw query
-     * @throws Mismatch with the location of the invalid value
+     * @throws InvalidFieldException with the location of the invalid value
      */
-    Message read(Found<MethodBinding> found, String query, Body body) throws Mismatch {
+    Message read(Found<MethodBinding> found, String query, Body body) throws InvalidFieldException {
         MethodBinding binding = found.value();
         DynamicMessage.Builder message =
                 DynamicMessage.newBuilder(binding.method().getInputType());
@@ -50,12 +50,13 @@ final class CallReader {
         }
         query(message, binding, query);
         if (!message.isInitialized()) {
-            throw new Mismatch(InputLocation.BODY, "lacks " + String.join(", ", message.findInitializationErrors()));
+            throw new InvalidFieldException(
+                    InputLocation.BODY, "lacks " + String.join(", ", message.findInitializationErrors()));
         }
         return message.build();
     }
 
-    private void body(DynamicMessage.Builder message, MethodBinding binding, Body body) throws Mismatch {
+    private void body(DynamicMessage.Builder message, MethodBinding binding, Body body) throws InvalidFieldException {
         Optional<FieldDescriptor> field = binding.body();
         Descriptor type = message.getDescriptorForType();
         if (body instanceof Json json && binding.bodyIsAll()) {
@@ -79,7 +80,7 @@ final class CallReader {
 
     /** Path variables override the body. */
     private static void variable(DynamicMessage.Builder message, Found<MethodBinding> found, int index)
-            throws Mismatch {
+            throws InvalidFieldException {
         PathTemplate.Variable variable = found.template().variables().get(index);
         InputLocation at = InputLocation.parameter("path", variable.field());
         String sent = found.variable(index);
@@ -90,15 +91,16 @@ final class CallReader {
         path.put(message, Scalars.ofText(path.last(), text, at), at);
     }
 
-    private static String decoded(String text, InputLocation at, boolean plus) throws Mismatch {
+    private static String decoded(String text, InputLocation at, boolean plus) throws InvalidFieldException {
         String decoded = PercentEncoding.decode(text, plus);
         if (decoded == null) {
-            throw new Mismatch(at, "is not correctly encoded");
+            throw new InvalidFieldException(at, "is not correctly encoded");
         }
         return decoded;
     }
 
-    private void query(DynamicMessage.Builder message, MethodBinding binding, String query) throws Mismatch {
+    private void query(DynamicMessage.Builder message, MethodBinding binding, String query)
+            throws InvalidFieldException {
         Set<ProtoFieldPath> seen = new HashSet<>();
         for (QueryParameter pair : QueryParameter.in(query)) {
             if (!pair.isEmpty()) {
@@ -110,33 +112,34 @@ final class CallReader {
 
     private void parameter(
             DynamicMessage.Builder message, MethodBinding binding, String name, String sent, Set<ProtoFieldPath> seen)
-            throws Mismatch {
+            throws InvalidFieldException {
         InputLocation at = InputLocation.parameter("query", name);
         ProtoFieldPath path = binding.bodyIsAll()
                 ? null
                 : ProtoFieldPath.find(messages.names(), message.getDescriptorForType(), name);
         if (path == null) {
             if (!messages.ignoresUnknown()) {
-                throw new Mismatch(at, binding.bodyIsAll() ? "belongs in the body" : "is not a field of the method");
+                throw new InvalidFieldException(
+                        at, binding.bodyIsAll() ? "belongs in the body" : "is not a field of the method");
             }
             return;
         }
         for (ProtoFieldPath variable : binding.variables()) {
             if (path.isWithin(variable)) {
-                throw new Mismatch(at, "is already set by the path");
+                throw new InvalidFieldException(at, "is already set by the path");
             }
         }
         if (binding.body().isPresent()
                 && path.fields().get(0).equals(binding.body().get())) {
-            throw new Mismatch(at, "is already set by the body");
+            throw new InvalidFieldException(at, "is already set by the body");
         }
         if (!seen.add(path) && !path.last().isRepeated()) {
-            throw new Mismatch(at, "appears twice");
+            throw new InvalidFieldException(at, "appears twice");
         }
         path.put(message, value(path.last(), decoded(sent, at, true), at), at);
     }
 
-    private Object value(FieldDescriptor field, String text, InputLocation at) throws Mismatch {
+    private Object value(FieldDescriptor field, String text, InputLocation at) throws InvalidFieldException {
         if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
             return Scalars.ofText(field, text, at);
         }
@@ -148,7 +151,7 @@ final class CallReader {
                     .build();
         }
         if (!kind.isText()) {
-            throw new Mismatch(at, "is not a single value");
+            throw new InvalidFieldException(at, "is not a single value");
         }
         return messages.read(field.getMessageType(), TextNode.valueOf(text), at);
     }

@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
-import io.weir.policy.grpc.Mismatch.InputLocation;
+import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import io.weir.policy.grpc.ProtoFieldPath.FieldNames;
 import io.weir.policy.grpc.WellKnown.MaskText;
 import io.weir.policy.grpc.WellKnown.ProtoTimes;
@@ -36,7 +36,7 @@ final class MessageReader {
         return names;
     }
 
-    Message read(Descriptor type, JsonNode json, InputLocation at) throws Mismatch {
+    Message read(Descriptor type, JsonNode json, InputLocation at) throws InvalidFieldException {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
         WellKnown kind = WellKnown.of(type);
         if (kind == WellKnown.NONE) {
@@ -48,9 +48,9 @@ final class MessageReader {
     }
 
     /** @param except a member to skip; empty for none */
-    void members(Message.Builder message, JsonNode json, InputLocation at, String except) throws Mismatch {
+    void members(Message.Builder message, JsonNode json, InputLocation at, String except) throws InvalidFieldException {
         if (!json.isObject()) {
-            throw new Mismatch(at, "is not an object");
+            throw new InvalidFieldException(at, "is not an object");
         }
         for (Map.Entry<String, JsonNode> member : json.properties()) {
             if (!except.isEmpty() && member.getKey().equals(except)) {
@@ -62,7 +62,7 @@ final class MessageReader {
                 once(field, member.getKey(), json, place);
                 set(message, field, member.getValue(), place);
             } else if (!ignoresUnknown) {
-                throw new Mismatch(
+                throw new InvalidFieldException(
                         place,
                         "is not a field of " + message.getDescriptorForType().getFullName());
             }
@@ -70,20 +70,22 @@ final class MessageReader {
     }
 
     /** Rejects a field given under both its names, which parsers resolve differently. */
-    private static void once(FieldDescriptor field, String name, JsonNode json, InputLocation at) throws Mismatch {
+    private static void once(FieldDescriptor field, String name, JsonNode json, InputLocation at)
+            throws InvalidFieldException {
         if (!name.equals(field.getJsonName()) && json.has(field.getJsonName())) {
-            throw new Mismatch(at, "appears twice, also as " + field.getJsonName());
+            throw new InvalidFieldException(at, "appears twice, also as " + field.getJsonName());
         }
     }
 
     /** Allows only one field of a oneof. */
-    void set(Message.Builder message, FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
+    void set(Message.Builder message, FieldDescriptor field, JsonNode json, InputLocation at)
+            throws InvalidFieldException {
         if (json.isNull() && !takesNull(field)) {
             return;
         }
         var oneOf = field.getRealContainingOneof();
         if (oneOf != null && message.hasOneof(oneOf)) {
-            throw new Mismatch(at, "excludes another field of " + oneOf.getName());
+            throw new InvalidFieldException(at, "excludes another field of " + oneOf.getName());
         }
         if (field.isMapField()) {
             entries(message, field, json, at);
@@ -109,9 +111,9 @@ final class MessageReader {
     }
 
     private void items(Message.Builder message, FieldDescriptor field, JsonNode json, InputLocation at)
-            throws Mismatch {
+            throws InvalidFieldException {
         if (!json.isArray()) {
-            throw new Mismatch(at, "is not an array");
+            throw new InvalidFieldException(at, "is not an array");
         }
         int index = 0;
         for (JsonNode item : json) {
@@ -120,9 +122,9 @@ final class MessageReader {
     }
 
     private void entries(Message.Builder message, FieldDescriptor field, JsonNode json, InputLocation at)
-            throws Mismatch {
+            throws InvalidFieldException {
         if (!json.isObject()) {
-            throw new Mismatch(at, "is not an object");
+            throw new InvalidFieldException(at, "is not an object");
         }
         Descriptor entry = field.getMessageType();
         FieldDescriptor key = entry.findFieldByNumber(1);
@@ -139,10 +141,10 @@ final class MessageReader {
     }
 
     /** Parses a single value or one element of a repeated field. */
-    Object value(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
+    Object value(FieldDescriptor field, JsonNode json, InputLocation at) throws InvalidFieldException {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             if (json.isNull() && WellKnown.of(field.getMessageType()) != WellKnown.VALUE) {
-                throw new Mismatch(at, "is null");
+                throw new InvalidFieldException(at, "is null");
             }
             return read(field.getMessageType(), json, at);
         }
@@ -166,7 +168,8 @@ final class MessageReader {
             this.types = types;
         }
 
-        void read(WellKnown kind, DynamicMessage.Builder message, JsonNode json, InputLocation at) throws Mismatch {
+        void read(WellKnown kind, DynamicMessage.Builder message, JsonNode json, InputLocation at)
+                throws InvalidFieldException {
             switch (kind) {
                 case TIMESTAMP ->
                     moment(message, ProtoTimes.timestamp(Scalars.text(json, at)), at, "is not an RFC 3339 timestamp");
@@ -179,13 +182,13 @@ final class MessageReader {
                 }
                 case STRUCT -> {
                     if (!json.isObject()) {
-                        throw new Mismatch(at, "is not an object");
+                        throw new InvalidFieldException(at, "is not an object");
                     }
                     messages.set(message, field(message, 1), json, at);
                 }
                 case LIST_VALUE -> {
                     if (!json.isArray()) {
-                        throw new Mismatch(at, "is not an array");
+                        throw new InvalidFieldException(at, "is not an array");
                     }
                     messages.set(message, field(message, 1), json, at);
                 }
@@ -203,18 +206,19 @@ final class MessageReader {
 
         private static void moment(
                 Message.Builder message, ProtoTimes.@Nullable Moment moment, InputLocation at, String otherwise)
-                throws Mismatch {
+                throws InvalidFieldException {
             if (moment == null) {
-                throw new Mismatch(at, otherwise);
+                throw new InvalidFieldException(at, otherwise);
             }
             message.setField(field(message, 1), moment.seconds());
             message.setField(field(message, 2), moment.nanos());
         }
 
-        private static void mask(Message.Builder message, JsonNode json, InputLocation at) throws Mismatch {
+        private static void mask(Message.Builder message, JsonNode json, InputLocation at)
+                throws InvalidFieldException {
             List<String> paths = MaskText.paths(Scalars.text(json, at));
             if (paths == null) {
-                throw new Mismatch(at, "is not a list of fields such as a,b.cD");
+                throw new InvalidFieldException(at, "is not a list of fields such as a,b.cD");
             }
             for (String path : paths) {
                 message.addRepeatedField(field(message, 1), path);
@@ -222,7 +226,7 @@ final class MessageReader {
         }
 
         /** Field numbers of {@code kind}: null 1, number 2, string 3, bool 4, struct 5, list 6. */
-        private void value(Message.Builder message, JsonNode json, InputLocation at) throws Mismatch {
+        private void value(Message.Builder message, JsonNode json, InputLocation at) throws InvalidFieldException {
             int number =
                     switch (json.getNodeType()) {
                         case NULL -> 1;
@@ -236,30 +240,30 @@ final class MessageReader {
             message.setField(kind, messages.value(kind, json, at));
         }
 
-        private void any(Message.Builder message, JsonNode json, InputLocation at) throws Mismatch {
+        private void any(Message.Builder message, JsonNode json, InputLocation at) throws InvalidFieldException {
             if (json.isObject() && json.isEmpty()) {
                 return;
             }
             JsonNode url = json.path(TYPE);
             Descriptor type = url.isTextual() ? types.find(url.textValue()) : null;
             if (type == null) {
-                throw new Mismatch(at.member(TYPE), "does not name a known type");
+                throw new InvalidFieldException(at.member(TYPE), "does not name a known type");
             }
             Message value = WellKnown.of(type) == WellKnown.NONE ? fields(type, json, at) : inner(type, json, at);
             message.setField(field(message, 1), url.textValue());
             message.setField(field(message, 2), value.toByteString());
         }
 
-        private Message fields(Descriptor type, JsonNode json, InputLocation at) throws Mismatch {
+        private Message fields(Descriptor type, JsonNode json, InputLocation at) throws InvalidFieldException {
             DynamicMessage.Builder value = DynamicMessage.newBuilder(type);
             messages.members(value, json, at, TYPE);
             return value.buildPartial();
         }
 
-        private Message inner(Descriptor type, JsonNode json, InputLocation at) throws Mismatch {
+        private Message inner(Descriptor type, JsonNode json, InputLocation at) throws InvalidFieldException {
             JsonNode value = json.get(VALUE);
             if (value == null || json.size() != 2 && !messages.ignoresUnknown()) {
-                throw new Mismatch(at, "is not @type and value");
+                throw new InvalidFieldException(at, "is not @type and value");
             }
             return messages.read(type, value, at.member(VALUE));
         }

@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
-import io.weir.policy.grpc.Mismatch.InputLocation;
+import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ record ProtoFieldPath(List<FieldDescriptor> fields) {
     }
 
     /** Sets the field, or appends to it if it is repeated. */
-    void put(Message.Builder message, Object value, InputLocation at) throws Mismatch {
+    void put(Message.Builder message, Object value, InputLocation at) throws InvalidFieldException {
         Message.Builder inner = message;
         for (FieldDescriptor field : fields.subList(0, fields.size() - 1)) {
             excludes(inner, field, at);
@@ -65,10 +65,11 @@ record ProtoFieldPath(List<FieldDescriptor> fields) {
     }
 
     /** Throws if another field of the same oneof is set. */
-    private static void excludes(Message.Builder message, FieldDescriptor field, InputLocation at) throws Mismatch {
+    private static void excludes(Message.Builder message, FieldDescriptor field, InputLocation at)
+            throws InvalidFieldException {
         OneofDescriptor oneOf = field.getRealContainingOneof();
         if (oneOf != null && message.hasOneof(oneOf) && !message.hasField(field)) {
-            throw new Mismatch(at, "excludes another field of " + oneOf.getName());
+            throw new InvalidFieldException(at, "excludes another field of " + oneOf.getName());
         }
     }
 

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.weir.policy.grpc.Mismatch.InputLocation;
+import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
@@ -31,7 +31,7 @@ final class Scalars {
     private Scalars() {}
 
     /** Converts to the field's Java representation. */
-    static Object ofJson(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
+    static Object ofJson(FieldDescriptor field, JsonNode json, InputLocation at) throws InvalidFieldException {
         return switch (field.getJavaType()) {
             case INT -> integer(field, json, at);
             case LONG -> longInteger(field, json, at);
@@ -46,7 +46,7 @@ final class Scalars {
     }
 
     /** Converts the text of a parameter. */
-    static Object ofText(FieldDescriptor field, String text, InputLocation at) throws Mismatch {
+    static Object ofText(FieldDescriptor field, String text, InputLocation at) throws InvalidFieldException {
         if (field.getJavaType() == FieldDescriptor.JavaType.BOOLEAN) {
             boolean yes = text.equals("true");
             return bool(yes || text.equals("false") ? BooleanNode.valueOf(yes) : TextNode.valueOf(text), at);
@@ -54,29 +54,30 @@ final class Scalars {
         return ofJson(field, TextNode.valueOf(text), at);
     }
 
-    private static Object integer(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
+    private static Object integer(FieldDescriptor field, JsonNode json, InputLocation at) throws InvalidFieldException {
         boolean unsigned =
                 field.getType() == FieldDescriptor.Type.UINT32 || field.getType() == FieldDescriptor.Type.FIXED32;
         BigInteger whole = NumberText.whole(
                 NumberText.of(json), unsigned ? BigInteger.ZERO : INT_MIN, unsigned ? UINT_MOST : INT_MOST);
         if (whole == null) {
-            throw new Mismatch(at, "is not a 32-bit integer" + (unsigned ? " (unsigned)" : ""));
+            throw new InvalidFieldException(at, "is not a 32-bit integer" + (unsigned ? " (unsigned)" : ""));
         }
         return whole.intValue();
     }
 
-    private static Object longInteger(FieldDescriptor field, JsonNode json, InputLocation at) throws Mismatch {
+    private static Object longInteger(FieldDescriptor field, JsonNode json, InputLocation at)
+            throws InvalidFieldException {
         boolean unsigned =
                 field.getType() == FieldDescriptor.Type.UINT64 || field.getType() == FieldDescriptor.Type.FIXED64;
         BigInteger whole = NumberText.whole(
                 NumberText.of(json), unsigned ? BigInteger.ZERO : LONG_LEAST, unsigned ? ULONG_MOST : LONG_MOST);
         if (whole == null) {
-            throw new Mismatch(at, "is not a 64-bit integer" + (unsigned ? " (unsigned)" : ""));
+            throw new InvalidFieldException(at, "is not a 64-bit integer" + (unsigned ? " (unsigned)" : ""));
         }
         return whole.longValue();
     }
 
-    private static Object real(JsonNode json, InputLocation at) throws Mismatch {
+    private static Object real(JsonNode json, InputLocation at) throws InvalidFieldException {
         Double special = special(json);
         if (special != null) {
             return special;
@@ -84,12 +85,12 @@ final class Scalars {
         BigDecimal number = NumberText.of(json);
         double value = number == null ? Double.NaN : number.doubleValue();
         if (!Double.isFinite(value)) {
-            throw new Mismatch(at, "is not a 64-bit number");
+            throw new InvalidFieldException(at, "is not a 64-bit number");
         }
         return value;
     }
 
-    private static Object single(JsonNode json, InputLocation at) throws Mismatch {
+    private static Object single(JsonNode json, InputLocation at) throws InvalidFieldException {
         Double special = special(json);
         if (special != null) {
             return special.floatValue();
@@ -97,7 +98,7 @@ final class Scalars {
         BigDecimal number = NumberText.of(json);
         float value = number == null ? Float.NaN : number.floatValue();
         if (!Float.isFinite(value)) {
-            throw new Mismatch(at, "is not a 32-bit number");
+            throw new InvalidFieldException(at, "is not a 32-bit number");
         }
         return value;
     }
@@ -114,17 +115,17 @@ final class Scalars {
         };
     }
 
-    static Object bool(JsonNode json, InputLocation at) throws Mismatch {
+    static Object bool(JsonNode json, InputLocation at) throws InvalidFieldException {
         if (!json.isBoolean()) {
-            throw new Mismatch(at, "is neither true nor false");
+            throw new InvalidFieldException(at, "is neither true nor false");
         }
         return json.booleanValue();
     }
 
     /** Rejects lone surrogates, which cannot be encoded for the backend. */
-    static String text(JsonNode json, InputLocation at) throws Mismatch {
+    static String text(JsonNode json, InputLocation at) throws InvalidFieldException {
         if (!json.isTextual() || !isWhole(json.textValue())) {
-            throw new Mismatch(at, "is not a string");
+            throw new InvalidFieldException(at, "is not a string");
         }
         return json.textValue();
     }
@@ -146,19 +147,19 @@ final class Scalars {
     }
 
     /** Base64 in either alphabet, with padding or without. */
-    private static Object bytes(JsonNode json, InputLocation at) throws Mismatch {
+    private static Object bytes(JsonNode json, InputLocation at) throws InvalidFieldException {
         String text = text(json, at);
         try {
             Base64.Decoder decoder =
                     text.indexOf('-') >= 0 || text.indexOf('_') >= 0 ? Base64.getUrlDecoder() : Base64.getDecoder();
             return ByteString.copyFrom(decoder.decode(text));
         } catch (IllegalArgumentException e) {
-            throw new Mismatch(at, "is not valid Base64");
+            throw new InvalidFieldException(at, "is not valid Base64");
         }
     }
 
     /** Parses an enum by name or number. Open (proto3) enums accept any number. */
-    private static Object constant(EnumDescriptor type, JsonNode json, InputLocation at) throws Mismatch {
+    private static Object constant(EnumDescriptor type, JsonNode json, InputLocation at) throws InvalidFieldException {
         if (json.isTextual()) {
             EnumValueDescriptor named = type.findValueByName(json.textValue());
             if (named != null) {
@@ -173,7 +174,7 @@ final class Scalars {
                     : type.findValueByNumberCreatingIfUnknown(number.intValue());
         }
         if (numbered == null) {
-            throw new Mismatch(at, "is not a value of " + type.getFullName());
+            throw new InvalidFieldException(at, "is not a value of " + type.getFullName());
         }
         return numbered;
     }

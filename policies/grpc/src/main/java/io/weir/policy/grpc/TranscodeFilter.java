@@ -257,12 +257,12 @@ public final class TranscodeFilter implements Filter {
             try {
                 Message message = calls.read(found, query, read);
                 return new Result(GrpcFrames.frame(0, message.toByteArray()), null);
-            } catch (Mismatch e) {
+            } catch (InvalidFieldException e) {
                 return new Result(null, refusal(e).withErrors(List.of(e.fault())));
             }
         }
 
-        private static Problem refusal(Mismatch mismatch) {
+        private static Problem refusal(InvalidFieldException mismatch) {
             return mismatch.fault().in() == Problem.Fault.In.PARAMETER
                     ? GrpcProblems.BAD_PARAMETERS
                     : GrpcProblems.BAD_MESSAGE;

@@ -35,7 +35,8 @@ final class CallReaderTest {
         return (Found<MethodBinding>) BINDINGS.find(method, path);
     }
 
-    private static String read(CallReader reader, String method, String target, @Nullable String body) throws Mismatch {
+    private static String read(CallReader reader, String method, String target, @Nullable String body)
+            throws InvalidFieldException {
         int question = target.indexOf('?');
         CallReader.Body content =
                 body == null ? CallReader.NoBody.NONE : new CallReader.Json(MessageJsonTest.tree(body));
@@ -78,7 +79,7 @@ final class CallReaderTest {
         DELETE | /v1/shelves/1/books/2          | | DeleteBook {"name":"shelves/1/books/2"} | by its method
         """)
     void aRequestIsReadAsAMessage(String method, String target, String body, String message, String reason)
-            throws Mismatch {
+            throws InvalidFieldException {
         assertThat(read(READER, method, target, body)).as(reason).isEqualTo(message);
     }
 
@@ -113,14 +114,15 @@ final class CallReaderTest {
         POST | /v1/echo                           | {"books":[{"author":{"firstName":1}}]} | /books/0/author/firstName | is not a string
         """)
     void whatDoesNotFitIsRefusedWithItsPlace(String method, String target, String body, String place, String detail) {
-        Mismatch mismatch = catchThrowableOfType(Mismatch.class, () -> read(READER, method, target, body));
+        InvalidFieldException mismatch =
+                catchThrowableOfType(InvalidFieldException.class, () -> read(READER, method, target, body));
         assertThat(mismatch).isNotNull();
         assertThat(mismatch.fault().place()).isEqualTo(place);
         assertThat(mismatch.fault().detail()).isEqualTo(detail);
     }
 
     @Test
-    void whatNoFieldHasIsSkippedWhereThatIsWanted() throws Mismatch {
+    void whatNoFieldHasIsSkippedWhereThatIsWanted() throws InvalidFieldException {
         CallReader lenient = new CallReader(new MessageReader(Library.TYPES, true));
         assertThat(read(lenient, "GET", "/v1/books/a?utm=1&color=RED", null))
                 .isEqualTo("GetBook {\"name\":\"a\",\"color\":\"RED\"}");
@@ -156,7 +158,7 @@ final class CallReaderTest {
             }
             try {
                 read(READER, "GET", "/v1/books/a?" + query, null);
-            } catch (Mismatch e) {
+            } catch (InvalidFieldException e) {
                 assertThat(e.fault().place()).as("%s, seed %d", query, seed).startsWith("query:");
             }
         }

@@ -14,7 +14,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
-import io.weir.policy.grpc.Mismatch.InputLocation;
+import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -37,7 +37,7 @@ final class MessageJsonTest {
         return numbers ? Double.compare(one.doubleValue(), other.doubleValue()) : one.equals(other) ? 0 : 1;
     };
 
-    private static Message read(String json) throws Mismatch {
+    private static Message read(String json) throws InvalidFieldException {
         return READER.read(EVERYTHING, tree(json), InputLocation.BODY);
     }
 
@@ -193,14 +193,15 @@ final class MessageJsonTest {
         {"any": {"@type": "x/google.protobuf.Duration"}} | /any   | is not @type and value
         """)
     void whatDoesNotFitIsRefusedWithItsPlace(String json, String pointer, String detail) {
-        Mismatch mismatch = catchThrowableOfType(Mismatch.class, () -> read(json.replace("\\\\", "\\")));
+        InvalidFieldException mismatch =
+                catchThrowableOfType(InvalidFieldException.class, () -> read(json.replace("\\\\", "\\")));
         assertThat(mismatch).isNotNull();
         assertThat(mismatch.fault().place()).isEqualTo(pointer);
         assertThat(mismatch.fault().detail()).isEqualTo(detail);
     }
 
     @Test
-    void whatNoFieldHasIsSkippedWhereThatIsWanted() throws Mismatch {
+    void whatNoFieldHasIsSkippedWhereThatIsWanted() throws InvalidFieldException {
         MessageReader lenient = new MessageReader(Library.TYPES, true);
         String json = "{\"x\":1,\"nested\":{\"y\":{\"z\":[]},\"boolField\":true}}";
         assertThat(lenient.read(EVERYTHING, tree(json), InputLocation.BODY))
@@ -277,7 +278,7 @@ final class MessageJsonTest {
             try {
                 Message message = read(json);
                 assertThat(read(write(message))).as("%s, seed %d", json, seed).isEqualTo(message);
-            } catch (Mismatch e) {
+            } catch (InvalidFieldException e) {
                 assertThat(e.fault().place()).as("%s, seed %d", json, seed).startsWith("/" + field.getJsonName());
             } catch (IOException e) {
                 throw new AssertionError(json + ", seed " + seed, e);

@@ -5,12 +5,12 @@ import io.weir.protocol.http.Problem.Fault;
 import org.jspecify.annotations.Nullable;
 
 /** A client value is invalid for its field. Expected, so it carries no stack trace. */
-final class Mismatch extends Exception {
+final class InvalidFieldException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient Fault fault;
 
-    Mismatch(InputLocation at, String expected) {
+    InvalidFieldException(InputLocation at, String expected) {
         super(expected, null, false, false);
         fault = at.fault(expected);
     }
