@@ -143,8 +143,8 @@ final class CallReader {
         if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
             return Scalars.ofText(field, text, at);
         }
-        WellKnown kind = field.isMapField() ? WellKnown.NONE : WellKnown.of(field.getMessageType());
-        if (kind == WellKnown.WRAPPER) {
+        WellKnownType kind = field.isMapField() ? WellKnownType.NONE : WellKnownType.of(field.getMessageType());
+        if (kind == WellKnownType.WRAPPER) {
             FieldDescriptor inner = field.getMessageType().findFieldByNumber(1);
             return DynamicMessage.newBuilder(field.getMessageType())
                     .setField(inner, Scalars.ofText(inner, text, at))

@@ -9,8 +9,8 @@ import com.google.protobuf.Message;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
 import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import io.weir.policy.grpc.ProtoFieldPath.FieldNames;
-import io.weir.policy.grpc.WellKnown.MaskText;
-import io.weir.policy.grpc.WellKnown.ProtoTimes;
+import io.weir.policy.grpc.WellKnownType.MaskText;
+import io.weir.policy.grpc.WellKnownType.ProtoTimes;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ final class MessageReader {
 
     Message read(Descriptor type, JsonNode json, InputLocation at) throws InvalidFieldException {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-        WellKnown kind = WellKnown.of(type);
-        if (kind == WellKnown.NONE) {
+        WellKnownType kind = WellKnownType.of(type);
+        if (kind == WellKnownType.NONE) {
             members(message, json, at, "");
         } else {
             wellKnown.read(kind, message, json, at);
@@ -101,7 +101,7 @@ final class MessageReader {
             return false;
         }
         return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                ? WellKnown.of(field.getMessageType()) == WellKnown.VALUE
+                ? WellKnownType.of(field.getMessageType()) == WellKnownType.VALUE
                 : isNullValue(field);
     }
 
@@ -143,7 +143,7 @@ final class MessageReader {
     /** Parses a single value or one element of a repeated field. */
     Object value(FieldDescriptor field, JsonNode json, InputLocation at) throws InvalidFieldException {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-            if (json.isNull() && WellKnown.of(field.getMessageType()) != WellKnown.VALUE) {
+            if (json.isNull() && WellKnownType.of(field.getMessageType()) != WellKnownType.VALUE) {
                 throw new InvalidFieldException(at, "is null");
             }
             return read(field.getMessageType(), json, at);
@@ -155,7 +155,7 @@ final class MessageReader {
         return Scalars.ofJson(field, json, at);
     }
 
-    /** Parses the {@link WellKnown} types. Field numbers are from google/protobuf. */
+    /** Parses the {@link WellKnownType} types. Field numbers are from google/protobuf. */
     private static final class WellKnownReader {
         private static final String TYPE = "@type";
         private static final String VALUE = "value";
@@ -168,7 +168,7 @@ final class MessageReader {
             this.types = types;
         }
 
-        void read(WellKnown kind, DynamicMessage.Builder message, JsonNode json, InputLocation at)
+        void read(WellKnownType kind, DynamicMessage.Builder message, JsonNode json, InputLocation at)
                 throws InvalidFieldException {
             switch (kind) {
                 case TIMESTAMP ->
@@ -249,7 +249,8 @@ final class MessageReader {
             if (type == null) {
                 throw new InvalidFieldException(at.member(TYPE), "does not name a known type");
             }
-            Message value = WellKnown.of(type) == WellKnown.NONE ? fields(type, json, at) : inner(type, json, at);
+            Message value =
+                    WellKnownType.of(type) == WellKnownType.NONE ? fields(type, json, at) : inner(type, json, at);
             message.setField(field(message, 1), url.textValue());
             message.setField(field(message, 2), value.toByteString());
         }

@@ -11,8 +11,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import io.weir.policy.grpc.DescriptorFiles.TypeTable;
-import io.weir.policy.grpc.WellKnown.MaskText;
-import io.weir.policy.grpc.WellKnown.ProtoTimes;
+import io.weir.policy.grpc.WellKnownType.MaskText;
+import io.weir.policy.grpc.WellKnownType.ProtoTimes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Base64;
@@ -88,8 +88,8 @@ final class MessageWriter {
     }
 
     void write(JsonGenerator out, MessageOrBuilder message) throws IOException {
-        WellKnown kind = WellKnown.of(message.getDescriptorForType());
-        if (kind == WellKnown.NONE) {
+        WellKnownType kind = WellKnownType.of(message.getDescriptorForType());
+        if (kind == WellKnownType.NONE) {
             out.writeStartObject();
             members(out, message);
             out.writeEndObject();
@@ -186,7 +186,7 @@ final class MessageWriter {
         }
     }
 
-    /** Writes the {@link WellKnown} types. */
+    /** Writes the {@link WellKnownType} types. */
     private static final class WellKnownWriter {
         /** Protobuf's recursion limit restarts for each nested {@code Any}. */
         private static final int MAX_ANYS = 20;
@@ -199,7 +199,7 @@ final class MessageWriter {
             this.types = types;
         }
 
-        void write(WellKnown kind, JsonGenerator out, MessageOrBuilder message) throws IOException {
+        void write(WellKnownType kind, JsonGenerator out, MessageOrBuilder message) throws IOException {
             switch (kind) {
                 case TIMESTAMP -> {
                     ProtoTimes.Moment moment = moment(message);
@@ -280,7 +280,7 @@ final class MessageWriter {
             }
             out.writeStartObject(inner);
             out.writeStringField("@type", url);
-            if (WellKnown.of(type) == WellKnown.NONE) {
+            if (WellKnownType.of(type) == WellKnownType.NONE) {
                 messages.members(out, inner);
             } else {
                 out.writeFieldName("value");

@@ -28,7 +28,7 @@ final class RandomMessages {
 
     Message of(Descriptor type, int depth) {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-        switch (WellKnown.of(type)) {
+        switch (WellKnownType.of(type)) {
             case TIMESTAMP -> moment(message, random.nextLong(-62_135_596_800L, 253_402_300_800L), 1);
             case DURATION -> {
                 long seconds = random.nextLong(-315_576_000_000L, 315_576_000_001L);

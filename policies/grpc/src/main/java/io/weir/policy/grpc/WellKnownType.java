@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Types with a special JSON mapping. */
-enum WellKnown {
+enum WellKnownType {
     /** Every other type. */
     NONE,
     ANY,
@@ -27,7 +27,7 @@ enum WellKnown {
     WRAPPER;
 
     private static final String PACKAGE = "google.protobuf.";
-    private static final Map<String, WellKnown> BY_NAME = Map.ofEntries(
+    private static final Map<String, WellKnownType> BY_NAME = Map.ofEntries(
             Map.entry("Any", ANY),
             Map.entry("Timestamp", TIMESTAMP),
             Map.entry("Duration", DURATION),
@@ -45,7 +45,7 @@ enum WellKnown {
             Map.entry("StringValue", WRAPPER),
             Map.entry("BytesValue", WRAPPER));
 
-    static WellKnown of(Descriptor type) {
+    static WellKnownType of(Descriptor type) {
         String name = type.getFullName();
         return name.startsWith(PACKAGE) ? BY_NAME.getOrDefault(name.substring(PACKAGE.length()), NONE) : NONE;
     }
