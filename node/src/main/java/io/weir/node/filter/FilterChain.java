@@ -301,7 +301,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private FieldEdits responseEdits(List<String> names, FieldEdits own) {
         List<FieldEdits> all = new ArrayList<>();
         of(names, HttpsPolicy.Hsts.class).forEach(policy -> all.add(HstsFilter.REMOVE_UPSTREAM_HSTS));
-        of(names, BrowserPolicy.Cors.class).forEach(policy -> all.add(CorsFilter.NOT_THE_BACKENDS));
+        of(names, BrowserPolicy.Cors.class).forEach(policy -> all.add(CorsFilter.REMOVE_UPSTREAM_CORS));
         of(names, BrowserPolicy.SecurityHeaders.class).forEach(policy -> all.add(new SecurityFields(policy).edits()));
         policies(names).forEach(policy -> all.add(new FieldEdits(Map.of(), Map.of(), policy.removedResponseHeaders())));
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.response()));

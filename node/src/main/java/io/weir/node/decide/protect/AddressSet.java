@@ -18,8 +18,8 @@ public final class AddressSet {
     private final NetworkTrie v4;
     private final NetworkTrie v6;
 
-    public AddressSet(List<Network> networks) {
-        v4 = new NetworkTrie(networks.stream().filter(Network::v4).toList());
+    public AddressSet(List<IpNetwork> networks) {
+        v4 = new NetworkTrie(networks.stream().filter(IpNetwork::v4).toList());
         v6 = new NetworkTrie(networks.stream().filter(one -> !one.v4()).toList());
     }
 
@@ -43,17 +43,17 @@ public final class AddressSet {
         private static final int STRIDE = 6;
 
         /** Each node's covered and child bitmaps; both are zero for a single-prefix leaf. */
-        private long[] ways = new long[16];
+        private long[] bitmaps = new long[16];
 
         /** Each node's first child index, or a leaf's prefix index. */
-        private int[] places = new int[8];
+        private int[] indexes = new int[8];
 
         private int nodes;
         private final long[] prefixes;
         private final int[] bits;
 
-        NetworkTrie(List<Network> networks) {
-            Network[] sorted = withoutCovered(networks);
+        NetworkTrie(List<IpNetwork> networks) {
+            IpNetwork[] sorted = withoutCovered(networks);
             prefixes = new long[sorted.length * 2];
             bits = new int[sorted.length];
             for (int i = 0; i < sorted.length; i++) {
@@ -65,20 +65,20 @@ public final class AddressSet {
                 nodes = 1;
                 fill(0, 0, sorted.length, 0);
             }
-            ways = Arrays.copyOf(ways, nodes * 2);
-            places = Arrays.copyOf(places, nodes);
+            bitmaps = Arrays.copyOf(bitmaps, nodes * 2);
+            indexes = Arrays.copyOf(indexes, nodes);
         }
 
         /** Sorts the networks and drops those contained in another. */
-        private static Network[] withoutCovered(List<Network> networks) {
-            Network[] sorted = networks.toArray(Network[]::new);
+        private static IpNetwork[] withoutCovered(List<IpNetwork> networks) {
+            IpNetwork[] sorted = networks.toArray(IpNetwork[]::new);
             Arrays.sort(
                     sorted,
-                    Comparator.comparing(Network::high, Long::compareUnsigned)
-                            .thenComparing(Network::low, Long::compareUnsigned)
-                            .thenComparingInt(Network::bits));
+                    Comparator.comparing(IpNetwork::high, Long::compareUnsigned)
+                            .thenComparing(IpNetwork::low, Long::compareUnsigned)
+                            .thenComparingInt(IpNetwork::bits));
             int count = 0;
-            for (Network network : sorted) {
+            for (IpNetwork network : sorted) {
                 if (count == 0 || !covers(sorted[count - 1], network)) {
                     sorted[count++] = network;
                 }
@@ -86,15 +86,15 @@ public final class AddressSet {
             return Arrays.copyOf(sorted, count);
         }
 
-        private static boolean covers(Network wide, Network narrow) {
-            return ((wide.high() ^ narrow.high()) & Network.highMask(wide.bits())) == 0
-                    && ((wide.low() ^ narrow.low()) & Network.lowMask(wide.bits())) == 0;
+        private static boolean covers(IpNetwork wide, IpNetwork narrow) {
+            return ((wide.high() ^ narrow.high()) & IpNetwork.highMask(wide.bits())) == 0
+                    && ((wide.low() ^ narrow.low()) & IpNetwork.lowMask(wide.bits())) == 0;
         }
 
         /** Builds {@code node} at bit depth {@code offset} from the prefixes {@code [from, to)}. */
         private void fill(int node, int from, int to, int offset) {
             if (to - from == 1) {
-                places[node] = from;
+                indexes[node] = from;
                 return;
             }
             long covered = 0;
@@ -111,9 +111,9 @@ public final class AddressSet {
             int first = nodes;
             nodes += Long.bitCount(more);
             reserve();
-            ways[node * 2] = covered;
-            ways[node * 2 + 1] = more;
-            places[node] = first;
+            bitmaps[node * 2] = covered;
+            bitmaps[node * 2 + 1] = more;
+            indexes[node] = first;
             fillChildren(first, from, to, offset);
         }
 
@@ -134,10 +134,10 @@ public final class AddressSet {
         }
 
         private void reserve() {
-            if (places.length < nodes) {
-                int room = Math.max(nodes, places.length * 2);
-                places = Arrays.copyOf(places, room);
-                ways = Arrays.copyOf(ways, room * 2);
+            if (indexes.length < nodes) {
+                int room = Math.max(nodes, indexes.length * 2);
+                indexes = Arrays.copyOf(indexes, room);
+                bitmaps = Arrays.copyOf(bitmaps, room * 2);
             }
         }
 
@@ -154,10 +154,10 @@ public final class AddressSet {
             }
             int node = 0;
             for (int offset = 0; ; offset += STRIDE) {
-                long covered = ways[node * 2];
-                long more = ways[node * 2 + 1];
+                long covered = bitmaps[node * 2];
+                long more = bitmaps[node * 2 + 1];
                 if ((covered | more) == 0) {
-                    return isIn(places[node], high, low);
+                    return isIn(indexes[node], high, low);
                 }
                 long way = 1L << slot(high, low, offset);
                 if ((covered & way) != 0) {
@@ -166,13 +166,13 @@ public final class AddressSet {
                 if ((more & way) == 0) {
                     return false;
                 }
-                node = places[node] + Long.bitCount(more & way - 1);
+                node = indexes[node] + Long.bitCount(more & way - 1);
             }
         }
 
         private boolean isIn(int prefix, long high, long low) {
-            return ((prefixes[prefix * 2] ^ high) & Network.highMask(bits[prefix])) == 0
-                    && ((prefixes[prefix * 2 + 1] ^ low) & Network.lowMask(bits[prefix])) == 0;
+            return ((prefixes[prefix * 2] ^ high) & IpNetwork.highMask(bits[prefix])) == 0
+                    && ((prefixes[prefix * 2 + 1] ^ low) & IpNetwork.lowMask(bits[prefix])) == 0;
         }
 
         /** The node count, for size checks. */
@@ -187,11 +187,11 @@ public final class AddressSet {
      *
      * @param bits the prefix length: 0 to 32, or to 128
      */
-    public record Network(boolean v4, long high, long low, int bits) {
+    public record IpNetwork(boolean v4, long high, long low, int bits) {
         private static final int MAPPED_BITS = 96;
         private static final long MAPPED = 0xffffL;
 
-        public Network {
+        public IpNetwork {
             high &= highMask(bits);
             low &= lowMask(bits);
         }
@@ -205,7 +205,7 @@ public final class AddressSet {
         }
 
         /** Parses {@code 10.0.0.0/8} or {@code ::1}. Empty if invalid, or if the prefix cuts through the IPv4-mapped range. */
-        public static Optional<Network> parse(String text) {
+        public static Optional<IpNetwork> parse(String text) {
             int slash = text.indexOf('/');
             String address = slash < 0 ? text : text.substring(0, slash);
             boolean v4 = address.indexOf(':') < 0;
@@ -220,17 +220,17 @@ public final class AddressSet {
             }
             ByteBuffer buffer = ByteBuffer.wrap(bytes);
             return v4
-                    ? Optional.of(new Network(true, (long) buffer.getInt() << 32, 0, bits))
+                    ? Optional.of(new IpNetwork(true, (long) buffer.getInt() << 32, 0, bits))
                     : ofV6(buffer.getLong(), buffer.getLong(), bits);
         }
 
-        private static Optional<Network> ofV6(long high, long low, int bits) {
+        private static Optional<IpNetwork> ofV6(long high, long low, int bits) {
             if (high != 0 || low >>> 32 != MAPPED) {
-                return Optional.of(new Network(false, high, low, bits));
+                return Optional.of(new IpNetwork(false, high, low, bits));
             }
             return bits < MAPPED_BITS
                     ? Optional.empty()
-                    : Optional.of(new Network(true, low << 32, 0, bits - MAPPED_BITS));
+                    : Optional.of(new IpNetwork(true, low << 32, 0, bits - MAPPED_BITS));
         }
     }
 }

@@ -14,7 +14,7 @@ public final class CorsRules {
     private static final int MAX_NAMES = 100;
 
     private final OriginSet origins;
-    private final boolean everybody;
+    private final boolean allowsAnyOrigin;
     private final List<String> methods;
     private final boolean anyMethod;
     private final FieldName[] headers;
@@ -29,8 +29,8 @@ public final class CorsRules {
     }
 
     public CorsRules(BrowserPolicy.Cors policy) {
-        everybody = policy.origins().equals(BrowserPolicy.ANY);
-        origins = OriginSet.of(everybody ? List.of() : policy.origins());
+        allowsAnyOrigin = policy.origins().equals(BrowserPolicy.ANY);
+        origins = OriginSet.of(allowsAnyOrigin ? List.of() : policy.origins());
         methods = policy.methods();
         anyMethod = methods.equals(BrowserPolicy.ANY);
         anyHeader = policy.headers().equals(BrowserPolicy.ANY);
@@ -38,8 +38,8 @@ public final class CorsRules {
     }
 
     /** Whether all origins are allowed, so that responses do not vary by origin. */
-    public boolean everybody() {
-        return everybody;
+    public boolean allowsAnyOrigin() {
+        return allowsAnyOrigin;
     }
 
     /** The index of the {@code Origin} header if allowed; -1 otherwise or if it is repeated. */
@@ -48,7 +48,8 @@ public final class CorsRules {
         if (field < 0 || head.indexOf(ORIGIN, field + 1) >= 0) {
             return -1;
         }
-        boolean allowed = everybody || origins.contains(head.buffer(), head.valueStart(field), head.valueEnd(field));
+        boolean allowed =
+                allowsAnyOrigin || origins.contains(head.buffer(), head.valueStart(field), head.valueEnd(field));
         return allowed ? field : -1;
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.filter.protect;
 
 import io.weir.config.model.ProtectionPolicy;
 import io.weir.node.decide.protect.AddressSet;
-import io.weir.node.decide.protect.AddressSet.Network;
+import io.weir.node.decide.protect.AddressSet.IpNetwork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -44,7 +44,7 @@ public final class AddressFilter implements Filter {
 
         /** @throws StagingException with file and line where something is no network */
         static AddressSet read(List<String> entries, DocumentFiles files) {
-            List<Network> networks = new ArrayList<>();
+            List<IpNetwork> networks = new ArrayList<>();
             for (String entry : entries) {
                 if (entry.startsWith("file:")) {
                     String text = new String(files.read(entry, MAX_BYTES), StandardCharsets.UTF_8);
@@ -56,7 +56,7 @@ public final class AddressFilter implements Filter {
             return new AddressSet(networks);
         }
 
-        private static void readLines(String text, String file, List<Network> networks) {
+        private static void readLines(String text, String file, List<IpNetwork> networks) {
             int number = 0;
             for (String line : text.split("\n", -1)) {
                 number++;
@@ -68,8 +68,8 @@ public final class AddressFilter implements Filter {
             }
         }
 
-        private static Network network(String text, String where) {
-            return Network.parse(text).orElseThrow(() -> {
+        private static IpNetwork network(String text, String where) {
+            return IpNetwork.parse(text).orElseThrow(() -> {
                 String shown = text.length() > 50 ? text.substring(0, 50) + "..." : text;
                 return new StagingException(where + ": \"" + shown + "\" is not an address or network");
             });

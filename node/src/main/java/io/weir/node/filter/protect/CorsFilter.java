@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CorsFilter implements Filter {
     /** Removes the backend's CORS headers, since browsers reject duplicates. */
-    public static final FieldEdits NOT_THE_BACKENDS = new FieldEdits(
+    public static final FieldEdits REMOVE_UPSTREAM_CORS = new FieldEdits(
             Map.of(),
             Map.of(),
             List.of(
@@ -66,18 +66,18 @@ public final class CorsFilter implements Filter {
     public Outcome onRequest(FilterContext exchange) {
         Preflight announced = Preflight.of(exchange.head());
         if (announced != null) {
-            return answer(exchange, announced);
+            return respondToPreflight(exchange, announced);
         }
-        tellOrigin(exchange);
-        if (!rules.everybody()) {
+        allowOrigin(exchange);
+        if (!rules.allowsAnyOrigin()) {
             exchange.response().addLine(VARY, 0, VARY.length);
         }
         return Outcome.CONTINUE;
     }
 
-    private void tellOrigin(FilterContext exchange) {
+    private void allowOrigin(FilterContext exchange) {
         RequestHead head = exchange.head();
-        if (rules.everybody()) {
+        if (rules.allowsAnyOrigin()) {
             exchange.response().addLine(ANY_ORIGIN, 0, ANY_ORIGIN.length);
         } else {
             int field = rules.allowedOrigin(head);
@@ -98,7 +98,7 @@ public final class CorsFilter implements Filter {
         }
     }
 
-    private Outcome answer(FilterContext exchange, Preflight announced) {
+    private Outcome respondToPreflight(FilterContext exchange, Preflight announced) {
         RequestHead head = exchange.head();
         exchange.response().addHeader("Vary", VARY_PREFLIGHT);
         CorsRules.Verdict verdict = rules.preflight(head, announced);
@@ -111,13 +111,13 @@ public final class CorsFilter implements Filter {
                     }));
             return Outcome.ANSWERED;
         }
-        tellOrigin(exchange);
-        tellMethodsAndHeaders(exchange, announced);
+        allowOrigin(exchange);
+        allowMethodsAndHeaders(exchange, announced);
         exchange.response().send(204, "", NOTHING);
         return Outcome.ANSWERED;
     }
 
-    private void tellMethodsAndHeaders(FilterContext exchange, Preflight announced) {
+    private void allowMethodsAndHeaders(FilterContext exchange, Preflight announced) {
         boolean anyMethod = policy.methods().equals(BrowserPolicy.ANY);
         String methods = anyMethod ? announced.methodText() : String.join(", ", policy.methods());
         exchange.response().addHeader("Access-Control-Allow-Methods", methods);

@@ -62,17 +62,17 @@ public final class RequestLimitsFilter implements Filter {
         }
         int field = head.indexOf(CONTENT_TYPE, 0);
         if (field < 0) {
-            return policy.requireContentType() ? refuse(exchange, NO_TYPE) : Outcome.CONTINUE;
+            return policy.requireContentType() ? reject(exchange, NO_TYPE) : Outcome.CONTINUE;
         }
         if (head.indexOf(CONTENT_TYPE, field + 1) >= 0) {
-            return refuse(exchange, MANY_TYPES);
+            return reject(exchange, MANY_TYPES);
         }
         boolean good = allowed.isEmpty() || types.contains(head.buffer(), head.valueStart(field), head.valueEnd(field));
-        return good ? Outcome.CONTINUE : refuse(exchange, TYPE);
+        return good ? Outcome.CONTINUE : reject(exchange, TYPE);
     }
 
     /** Lists the accepted types (RFC 9110 §15.5.16; RFC 5789 §2.2 for PATCH; Linked Data Platform for POST). */
-    private Outcome refuse(FilterContext exchange, Problem problem) {
+    private Outcome reject(FilterContext exchange, Problem problem) {
         if (!accepted.isEmpty()) {
             exchange.response().addHeader("Accept", accepted);
             Method method = exchange.head().method();

@@ -2,7 +2,7 @@ package io.weir.node.decide.protect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.protect.AddressSet.Network;
+import io.weir.node.decide.protect.AddressSet.IpNetwork;
 import io.weir.node.testkit.Allocations;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,11 +48,11 @@ final class AddressSetTest {
         for (int round = 0; round < 300; round++) {
             boolean v4 = random.nextBoolean();
             int count = random.nextInt(60);
-            List<Network> networks =
+            List<IpNetwork> networks =
                     Stream.generate(() -> network(random, v4)).limit(count).toList();
             AddressSet set = new AddressSet(networks);
             for (int i = 0; i < 200; i++) {
-                Network address = network(random, v4, v4 ? 32 : 128);
+                IpNetwork address = network(random, v4, v4 ? 32 : 128);
                 boolean expected = networks.stream().anyMatch(one -> isIn(one, address));
                 assertThat(set.contains(bytes(address)))
                         .as("seed %d: %s in %s", seed, address, networks)
@@ -64,10 +64,10 @@ final class AddressSetTest {
     @Test
     void aLookUpAmongAHundredThousandAllocatesNothingAndStaysFarBelowAMicrosecond() {
         Random random = new Random(7);
-        List<Network> networks = new ArrayList<>();
+        List<IpNetwork> networks = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {
-            networks.add(new Network(true, random.nextLong(), 0, 8 + random.nextInt(25)));
-            networks.add(new Network(
+            networks.add(new IpNetwork(true, random.nextLong(), 0, 8 + random.nextInt(25)));
+            networks.add(new IpNetwork(
                     false,
                     0x2000_0000_0000_0000L | random.nextLong() >>> 3,
                     random.nextLong(),
@@ -98,29 +98,30 @@ final class AddressSetTest {
     }
 
     private static AddressSet set(String... networks) {
-        return new AddressSet(
-                Stream.of(networks).map(one -> Network.parse(one).orElseThrow()).toList());
+        return new AddressSet(Stream.of(networks)
+                .map(one -> IpNetwork.parse(one).orElseThrow())
+                .toList());
     }
 
-    private static Network network(Random random, boolean v4) {
+    private static IpNetwork network(Random random, boolean v4) {
         return network(random, v4, random.nextInt(v4 ? 33 : 129));
     }
 
-    private static Network network(Random random, boolean v4, int bits) {
+    private static IpNetwork network(Random random, boolean v4, int bits) {
         long sparse = bit(random, 64) | bit(random, 8) | 1L << 60;
         long high = v4 ? sparse & 0xffff_ffff_0000_0000L : 0x2001L << 48 | sparse & 0x11;
-        return new Network(v4, high, v4 ? 0 : random.nextLong() & 0x8000_0000_0000_0003L, bits);
+        return new IpNetwork(v4, high, v4 ? 0 : random.nextLong() & 0x8000_0000_0000_0003L, bits);
     }
 
     private static long bit(Random random, int of) {
         return 1L << (63 - random.nextInt(of));
     }
 
-    private static boolean isIn(Network wide, Network address) {
-        return new Network(address.v4(), address.high(), address.low(), wide.bits()).equals(wide);
+    private static boolean isIn(IpNetwork wide, IpNetwork address) {
+        return new IpNetwork(address.v4(), address.high(), address.low(), wide.bits()).equals(wide);
     }
 
-    private static byte[] bytes(Network address) {
+    private static byte[] bytes(IpNetwork address) {
         byte[] bytes = new byte[address.v4() ? 4 : 16];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) ((i < 8 ? address.high() : address.low()) >>> (56 - i % 8 * 8));

@@ -2,7 +2,7 @@ package io.weir.node.decide.protect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.protect.AddressSet.Network;
+import io.weir.node.decide.protect.AddressSet.IpNetwork;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -53,12 +53,12 @@ final class NetworkTest {
         "'',                  false, nothing",
     })
     void whatIsANetwork(String text, boolean good, String reason) {
-        assertThat(Network.parse(text).isPresent()).as(reason).isEqualTo(good);
+        assertThat(IpNetwork.parse(text).isPresent()).as(reason).isEqualTo(good);
     }
 
     @Test
     void whatIsMappedIsTheSameAsItsAddress() {
-        assertThat(Network.parse("::ffff:10.0.0.0/104")).isEqualTo(Network.parse("10.0.0.0/8"));
+        assertThat(IpNetwork.parse("::ffff:10.0.0.0/104")).isEqualTo(IpNetwork.parse("10.0.0.0/8"));
     }
 
     @Test
@@ -75,14 +75,14 @@ final class NetworkTest {
             if (TOO_MANY_DIGITS.matcher(text).find()) {
                 continue;
             }
-            assertThat(Network.parse(text.toString()))
+            assertThat(IpNetwork.parse(text.toString()))
                     .as("%s, seed %d", text, seed)
                     .isEqualTo(jdk(text.toString()));
         }
     }
 
     /** The text has a colon: the JDK looks nothing up. */
-    private static Optional<Network> jdk(String text) {
+    private static Optional<IpNetwork> jdk(String text) {
         try {
             byte[] bytes = InetAddress.getByName(text).getAddress();
             long high = 0;
@@ -91,7 +91,7 @@ final class NetworkTest {
                 high = high << 8 | (i < bytes.length ? bytes[i] & 0xff : 0);
                 low = low << 8 | (bytes.length == 16 ? bytes[i + 8] & 0xff : 0);
             }
-            return Optional.of(new Network(bytes.length == 4, high, low, bytes.length * 8));
+            return Optional.of(new IpNetwork(bytes.length == 4, high, low, bytes.length * 8));
         } catch (UnknownHostException e) {
             return Optional.empty();
         }
