@@ -30,7 +30,7 @@ import io.weir.node.filter.protect.AddressFilter;
 import io.weir.node.filter.protect.CorsFilter;
 import io.weir.node.filter.protect.CsrfFilter;
 import io.weir.node.filter.protect.RequestLimitsFilter;
-import io.weir.node.filter.protect.SecurityFields;
+import io.weir.node.filter.protect.SecurityHeaderEdits;
 import io.weir.node.filter.rewrite.RewriteFilter;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.BoundedWork;
@@ -302,7 +302,8 @@ final class FilterChain implements PolicyModule.Gateway {
         List<FieldEdits> all = new ArrayList<>();
         of(names, HttpsPolicy.Hsts.class).forEach(policy -> all.add(HstsFilter.REMOVE_UPSTREAM_HSTS));
         of(names, BrowserPolicy.Cors.class).forEach(policy -> all.add(CorsFilter.REMOVE_UPSTREAM_CORS));
-        of(names, BrowserPolicy.SecurityHeaders.class).forEach(policy -> all.add(new SecurityFields(policy).edits()));
+        of(names, BrowserPolicy.SecurityHeaders.class)
+                .forEach(policy -> all.add(new SecurityHeaderEdits(policy).edits()));
         policies(names).forEach(policy -> all.add(new FieldEdits(Map.of(), Map.of(), policy.removedResponseHeaders())));
         of(names, Policy.Headers.class).forEach(policy -> all.add(policy.response()));
         all.add(own);
@@ -319,7 +320,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private Map<String, String> missingFields(List<String> names, FieldEdits edits) {
         Map<String, String> missing = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         of(names, BrowserPolicy.SecurityHeaders.class)
-                .forEach(policy -> missing.putAll(new SecurityFields(policy).missing()));
+                .forEach(policy -> missing.putAll(new SecurityHeaderEdits(policy).missing()));
         edits.set().keySet().forEach(missing::remove);
         edits.add().keySet().forEach(missing::remove);
         edits.remove().forEach(missing::remove);

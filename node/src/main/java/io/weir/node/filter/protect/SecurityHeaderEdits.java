@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Compiles {@code security-headers} into static response edits, so that no filter is needed. */
-public final class SecurityFields {
+public final class SecurityHeaderEdits {
     private static final String CSP = SecurityHeader.CONTENT_SECURITY_POLICY.header();
     private static final String FRAME_OPTIONS = "X-Frame-Options";
 
@@ -19,7 +19,7 @@ public final class SecurityFields {
     private final List<String> removed;
     private final boolean override;
 
-    public SecurityFields(SecurityHeaders policy) {
+    public SecurityHeaderEdits(SecurityHeaders policy) {
         override = policy.override();
         removed = new ArrayList<>(policy.remove());
         policy.values().forEach((field, value) -> fields.put(field.header(), value));
