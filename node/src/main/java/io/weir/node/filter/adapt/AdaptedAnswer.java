@@ -67,7 +67,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         rewriteVersionHeaders();
         boolean adapts = version.chain().readsAnswer(operations, status) && (isJson() || status == 304);
         if (adapts) {
-            fields.anotherBody();
+            fields.onBodyReplaced();
         }
         if (!adapts || toHead || isBodiless(status)) {
             pass(to);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An ordered, editable list of response headers, without hop-by-hop ones. */
 public final class ResponseHeaders {
-    private static final Set<String> OF_THE_BYTES =
+    private static final Set<String> CONTENT_HEADERS =
             Set.of("content-length", "content-digest", "content-md5", "digest", "repr-digest", "accept-ranges");
 
     private record Line(String name, String value) {
@@ -65,8 +65,8 @@ public final class ResponseHeaders {
     }
 
     /** Removes headers that describe the original bytes and weakens the entity tag (RFC 9110 §8.8.1). */
-    public void anotherBody() {
-        lines.removeIf(line -> OF_THE_BYTES.stream().anyMatch(line::is));
+    public void onBodyReplaced() {
+        lines.removeIf(line -> CONTENT_HEADERS.stream().anyMatch(line::is));
         String tag = value("etag");
         if (tag != null && tag.startsWith("\"")) {
             set("ETag", "W/" + tag);

@@ -2,7 +2,7 @@ package io.weir.node.filter.rewrite;
 
 import io.weir.config.model.RewritePolicy.AnswerEdits;
 import io.weir.config.model.RewritePolicy.Statuses;
-import io.weir.node.filter.rewrite.RewriteFilter.FieldRewrites;
+import io.weir.node.filter.rewrite.RewriteFilter.HeaderRewrites;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.FilledTemplate;
@@ -47,7 +47,7 @@ final class ResponseRewrites {
                     edits.headers().remove(),
                     edits.headers().rename(),
                     List.copyOf(edits.headers().set().keySet()),
-                    FilledEdits.of(edits.headers(), FieldRewrites::landing));
+                    FilledEdits.of(edits.headers(), HeaderRewrites::encodingFor));
         }
 
         FilledTemplate.Bound[] bind(FilterContext exchange) throws UnfitValue {

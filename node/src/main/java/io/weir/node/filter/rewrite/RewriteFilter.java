@@ -35,7 +35,7 @@ public final class RewriteFilter implements Filter {
     private final boolean editsTarget;
     private final QueryEdits query;
     private final FilledEdits parameters;
-    private final FieldRewrites fields;
+    private final HeaderRewrites fields;
     private final ResponseRewrites answers;
 
     public RewriteFilter(RewritePolicy policy) {
@@ -48,7 +48,7 @@ public final class RewriteFilter implements Filter {
                 request.query().rename(),
                 request.query().set().keySet());
         parameters = FilledEdits.of(request.query(), name -> Landing.QUERY);
-        fields = new FieldRewrites(request.headers());
+        fields = new HeaderRewrites(request.headers());
         answers = new ResponseRewrites(policy.response());
     }
 
@@ -56,7 +56,7 @@ public final class RewriteFilter implements Filter {
     public Outcome onRequest(FilterContext exchange) {
         try {
             ResponseRewrites.Bound bound = answers.isEmpty() || exchange.isWebSocket() ? null : answers.bind(exchange);
-            FieldRewrites.Prepared prepared = fields.prepare(exchange);
+            HeaderRewrites.Prepared prepared = fields.prepare(exchange);
             if (editsTarget) {
                 editTarget(exchange);
             }
@@ -98,7 +98,7 @@ public final class RewriteFilter implements Filter {
     }
 
     /** Request header edits: remove, rename, set, add. Immutable. */
-    static final class FieldRewrites {
+    static final class HeaderRewrites {
         private static final Set<String> URLS = Set.of("location", "content-location", "refresh", "link");
 
         private final FieldName[] dropped;
@@ -108,17 +108,17 @@ public final class RewriteFilter implements Filter {
         private final String[] newNames;
         private final FilledEdits filled;
 
-        FieldRewrites(TemplateEdits edits) {
+        HeaderRewrites(TemplateEdits edits) {
             dropped = edits.remove().stream().map(FieldName::of).toArray(FieldName[]::new);
             set = edits.set().keySet().stream().map(FieldName::of).toArray(FieldName[]::new);
             old = edits.rename().keySet().stream().map(FieldName::of).toArray(FieldName[]::new);
             newNames = edits.rename().values().toArray(String[]::new);
             renamed = edits.rename().values().stream().map(FieldName::of).toArray(FieldName[]::new);
-            filled = FilledEdits.of(edits, FieldRewrites::landing);
+            filled = FilledEdits.of(edits, HeaderRewrites::encodingFor);
         }
 
         /** The encoding of values in this header. */
-        static Landing landing(String name) {
+        static Landing encodingFor(String name) {
             return URLS.contains(name.toLowerCase(Locale.ROOT)) ? Landing.URL : Landing.FIELD;
         }
 
