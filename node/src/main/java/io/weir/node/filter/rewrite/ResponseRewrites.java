@@ -39,7 +39,7 @@ final class ResponseRewrites {
             List<String> removed,
             Map<String, String> renamed,
             List<String> set,
-            FilledEdits filled) {
+            CompiledEdits filled) {
         static Rule of(AnswerEdits edits) {
             return new Rule(
                     edits.when(),
@@ -47,7 +47,7 @@ final class ResponseRewrites {
                     edits.headers().remove(),
                     edits.headers().rename(),
                     List.copyOf(edits.headers().set().keySet()),
-                    FilledEdits.of(edits.headers(), HeaderRewrites::encodingFor));
+                    CompiledEdits.of(edits.headers(), HeaderRewrites::encodingFor));
         }
 
         FilledTemplate.Bound[] bind(FilterContext exchange) throws UnfitValue {

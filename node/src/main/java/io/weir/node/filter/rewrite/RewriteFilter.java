@@ -34,7 +34,7 @@ public final class RewriteFilter implements Filter {
     private final Optional<FilledTemplate> path;
     private final boolean editsTarget;
     private final QueryEdits query;
-    private final FilledEdits parameters;
+    private final CompiledEdits parameters;
     private final HeaderRewrites fields;
     private final ResponseRewrites answers;
 
@@ -47,7 +47,7 @@ public final class RewriteFilter implements Filter {
                 Set.copyOf(request.query().remove()),
                 request.query().rename(),
                 request.query().set().keySet());
-        parameters = FilledEdits.of(request.query(), name -> Landing.QUERY);
+        parameters = CompiledEdits.of(request.query(), name -> Landing.QUERY);
         fields = new HeaderRewrites(request.headers());
         answers = new ResponseRewrites(policy.response());
     }
@@ -106,7 +106,7 @@ public final class RewriteFilter implements Filter {
         private final FieldName[] old;
         private final FieldName[] renamed;
         private final String[] newNames;
-        private final FilledEdits filled;
+        private final CompiledEdits filled;
 
         HeaderRewrites(TemplateEdits edits) {
             dropped = edits.remove().stream().map(FieldName::of).toArray(FieldName[]::new);
@@ -114,7 +114,7 @@ public final class RewriteFilter implements Filter {
             old = edits.rename().keySet().stream().map(FieldName::of).toArray(FieldName[]::new);
             newNames = edits.rename().values().toArray(String[]::new);
             renamed = edits.rename().values().stream().map(FieldName::of).toArray(FieldName[]::new);
-            filled = FilledEdits.of(edits, HeaderRewrites::encodingFor);
+            filled = CompiledEdits.of(edits, HeaderRewrites::encodingFor);
         }
 
         /** The encoding of values in this header. */

@@ -11,18 +11,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** The set edits followed by the add edits, compiled into arrays. Immutable. */
-final class FilledEdits {
+final class CompiledEdits {
     private final String[] names;
     private final FilledTemplate[] values;
 
-    private FilledEdits(int count) {
+    private CompiledEdits(int count) {
         names = new String[count];
         values = new FilledTemplate[count];
     }
 
     /** @param landing gives the encoding for a name */
-    static FilledEdits of(TemplateEdits edits, Function<String, Landing> landing) {
-        FilledEdits filled = new FilledEdits(edits.set().size() + edits.add().size());
+    static CompiledEdits of(TemplateEdits edits, Function<String, Landing> landing) {
+        CompiledEdits filled =
+                new CompiledEdits(edits.set().size() + edits.add().size());
         int at = filled.put(0, edits.set(), landing);
         filled.put(at, edits.add(), landing);
         return filled;
