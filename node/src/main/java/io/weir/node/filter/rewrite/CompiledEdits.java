@@ -3,9 +3,9 @@ package io.weir.node.filter.rewrite;
 import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.config.model.Template;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.support.FilledTemplate;
-import io.weir.policy.api.support.FilledTemplate.Landing;
-import io.weir.policy.api.support.FilledTemplate.UnfitValue;
+import io.weir.policy.api.support.CompiledTemplate;
+import io.weir.policy.api.support.CompiledTemplate.Landing;
+import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -13,11 +13,11 @@ import java.util.function.Function;
 /** The set edits followed by the add edits, compiled into arrays. Immutable. */
 final class CompiledEdits {
     private final String[] names;
-    private final FilledTemplate[] values;
+    private final CompiledTemplate[] values;
 
     private CompiledEdits(int count) {
         names = new String[count];
-        values = new FilledTemplate[count];
+        values = new CompiledTemplate[count];
     }
 
     /** @param landing gives the encoding for a name */
@@ -33,7 +33,7 @@ final class CompiledEdits {
         int at = from;
         for (Map.Entry<String, Template> entry : templates.entrySet()) {
             names[at] = entry.getKey();
-            values[at++] = FilledTemplate.of(entry.getValue(), landing.apply(entry.getKey()));
+            values[at++] = CompiledTemplate.of(entry.getValue(), landing.apply(entry.getKey()));
         }
         return at;
     }
@@ -46,7 +46,7 @@ final class CompiledEdits {
         return names[index];
     }
 
-    FilledTemplate value(int index) {
+    CompiledTemplate value(int index) {
         return values[index];
     }
 

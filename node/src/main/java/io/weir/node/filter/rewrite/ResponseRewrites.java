@@ -5,8 +5,8 @@ import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.node.filter.rewrite.RewriteFilter.HeaderRewrites;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.support.FilledTemplate;
-import io.weir.policy.api.support.FilledTemplate.UnfitValue;
+import io.weir.policy.api.support.CompiledTemplate;
+import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class ResponseRewrites {
 
     /** Resolves the request variables. */
     Bound bind(FilterContext exchange) throws UnfitValue {
-        FilledTemplate.Bound[][] values = new FilledTemplate.Bound[rules.length][];
+        CompiledTemplate.Bound[][] values = new CompiledTemplate.Bound[rules.length][];
         for (int i = 0; i < rules.length; i++) {
             values[i] = rules[i].bind(exchange);
         }
@@ -50,8 +50,8 @@ final class ResponseRewrites {
                     CompiledEdits.of(edits.headers(), HeaderRewrites::encodingFor));
         }
 
-        FilledTemplate.Bound[] bind(FilterContext exchange) throws UnfitValue {
-            FilledTemplate.Bound[] bound = new FilledTemplate.Bound[filled.count()];
+        CompiledTemplate.Bound[] bind(FilterContext exchange) throws UnfitValue {
+            CompiledTemplate.Bound[] bound = new CompiledTemplate.Bound[filled.count()];
             for (int i = 0; i < bound.length; i++) {
                 bound[i] = filled.value(i).bind(exchange);
             }
@@ -69,7 +69,7 @@ final class ResponseRewrites {
         }
 
         /** @param response the unedited response, which variables refer to */
-        void edit(ResponseHeaders headers, ParsedResponse response, FilledTemplate.Bound[] values) {
+        void edit(ResponseHeaders headers, ParsedResponse response, CompiledTemplate.Bound[] values) {
             removed.forEach(headers::remove);
             headers.rename(renamed);
             set.forEach(headers::remove);
@@ -85,9 +85,9 @@ final class ResponseRewrites {
     /** The rules bound to one exchange; reusable across attempts. */
     static final class Bound {
         private final Rule[] rules;
-        private final FilledTemplate.Bound[][] values;
+        private final CompiledTemplate.Bound[][] values;
 
-        private Bound(Rule[] rules, FilledTemplate.Bound[][] values) {
+        private Bound(Rule[] rules, CompiledTemplate.Bound[][] values) {
             this.rules = rules;
             this.values = values;
         }

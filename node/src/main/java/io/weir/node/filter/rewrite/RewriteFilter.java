@@ -5,10 +5,10 @@ import io.weir.config.model.RewritePolicy.RequestEdits;
 import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.support.CompiledTemplate;
+import io.weir.policy.api.support.CompiledTemplate.Landing;
+import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
 import io.weir.policy.api.support.Escapes;
-import io.weir.policy.api.support.FilledTemplate;
-import io.weir.policy.api.support.FilledTemplate.Landing;
-import io.weir.policy.api.support.FilledTemplate.UnfitValue;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.QueryEdits;
@@ -31,7 +31,7 @@ public final class RewriteFilter implements Filter {
     };
 
     private final String method;
-    private final Optional<FilledTemplate> path;
+    private final Optional<CompiledTemplate> path;
     private final boolean editsTarget;
     private final QueryEdits query;
     private final CompiledEdits parameters;
@@ -41,7 +41,7 @@ public final class RewriteFilter implements Filter {
     public RewriteFilter(RewritePolicy policy) {
         RequestEdits request = policy.request();
         method = request.method().orElse("");
-        path = request.path().map(template -> FilledTemplate.of(template, Landing.SEGMENT));
+        path = request.path().map(template -> CompiledTemplate.of(template, Landing.SEGMENT));
         editsTarget = !method.isEmpty() || path.isPresent() || !request.query().isEmpty();
         query = new QueryEdits(
                 Set.copyOf(request.query().remove()),

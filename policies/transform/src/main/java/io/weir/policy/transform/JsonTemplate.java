@@ -11,9 +11,9 @@ import io.weir.config.adapt.JsonBody;
 import io.weir.config.model.Template;
 import io.weir.config.parse.TemplateText;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.support.FilledTemplate;
-import io.weir.policy.api.support.FilledTemplate.Landing;
-import io.weir.policy.api.support.FilledTemplate.UnfitValue;
+import io.weir.policy.api.support.CompiledTemplate;
+import io.weir.policy.api.support.CompiledTemplate.Landing;
+import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,7 +65,7 @@ abstract class JsonTemplate {
     private static JsonTemplate text(String text) {
         Template template = TemplateText.of(text);
         boolean plain = template.variables().findAny().isEmpty();
-        FilledTemplate filling = FilledTemplate.of(template, Landing.TEXT);
+        CompiledTemplate filling = CompiledTemplate.of(template, Landing.TEXT);
         return plain ? new Constant(TextNode.valueOf(plain(template))) : new Filled(filling);
     }
 
@@ -91,9 +91,9 @@ abstract class JsonTemplate {
     }
 
     private static final class Filled extends JsonTemplate {
-        private final FilledTemplate filling;
+        private final CompiledTemplate filling;
 
-        Filled(FilledTemplate filling) {
+        Filled(CompiledTemplate filling) {
             this.filling = filling;
         }
 

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled template. Immutable. */
-public final class FilledTemplate {
+public final class CompiledTemplate {
     private static final Source OF_ANSWER = exchange -> null;
 
     private final Landing landing;
@@ -33,7 +33,7 @@ public final class FilledTemplate {
     private final FieldName[] fields;
     private final boolean ofAnswer;
 
-    private FilledTemplate(List<Template.Part> list, Landing landing) {
+    private CompiledTemplate(List<Template.Part> list, Landing landing) {
         this.landing = landing;
         parts = list.toArray(Template.Part[]::new);
         literals = new String[parts.length];
@@ -51,8 +51,8 @@ public final class FilledTemplate {
         ofAnswer = answers;
     }
 
-    public static FilledTemplate of(Template template, Landing landing) {
-        return new FilledTemplate(template.parts(), landing);
+    public static CompiledTemplate of(Template template, Landing landing) {
+        return new CompiledTemplate(template.parts(), landing);
     }
 
     /**
@@ -131,7 +131,7 @@ public final class FilledTemplate {
     }
 
     /** A response template with one exchange's request variables resolved. */
-    public record Bound(FilledTemplate of, @Nullable String[] known) {
+    public record Bound(CompiledTemplate of, @Nullable String[] known) {
         /** Null when something is missing. */
         public @Nullable String fill(ParsedResponse answer) {
             if (!of.ofAnswer) {
