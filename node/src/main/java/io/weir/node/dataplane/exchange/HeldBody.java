@@ -372,7 +372,7 @@ final class HeldBody implements RequestBody {
             if (reader.data() > mostBytes || padded) {
                 return Progress.TOO_LARGE;
             }
-            if (!HeapRoom.COLLECTED_BODIES.take((long) TIMES * length)) {
+            if (!HeapRoom.COLLECTED_BODIES.tryReserve((long) TIMES * length)) {
                 return Progress.NO_ROOM;
             }
             taken += (long) TIMES * length;
@@ -407,7 +407,7 @@ final class HeldBody implements RequestBody {
         void clear() {
             then = null;
             body = null;
-            HeapRoom.COLLECTED_BODIES.giveBack(taken);
+            HeapRoom.COLLECTED_BODIES.release(taken);
             taken = 0;
             if (wire != null) {
                 wire.release();

@@ -4,8 +4,8 @@ import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.config.model.Template;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.CompiledTemplate;
-import io.weir.policy.api.support.CompiledTemplate.Landing;
-import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
+import io.weir.policy.api.support.CompiledTemplate.EncodingContext;
+import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -21,7 +21,7 @@ final class CompiledEdits {
     }
 
     /** @param landing gives the encoding for a name */
-    static CompiledEdits of(TemplateEdits edits, Function<String, Landing> landing) {
+    static CompiledEdits of(TemplateEdits edits, Function<String, EncodingContext> landing) {
         CompiledEdits filled =
                 new CompiledEdits(edits.set().size() + edits.add().size());
         int at = filled.put(0, edits.set(), landing);
@@ -29,7 +29,7 @@ final class CompiledEdits {
         return filled;
     }
 
-    private int put(int from, Map<String, Template> templates, Function<String, Landing> landing) {
+    private int put(int from, Map<String, Template> templates, Function<String, EncodingContext> landing) {
         int at = from;
         for (Map.Entry<String, Template> entry : templates.entrySet()) {
             names[at] = entry.getKey();
@@ -51,7 +51,7 @@ final class CompiledEdits {
     }
 
     /** Emits the edits that have a value, in order. */
-    void fill(FilterContext exchange, BiConsumer<String, String> to) throws UnfitValue {
+    void fill(FilterContext exchange, BiConsumer<String, String> to) throws TemplateValueException {
         for (int i = 0; i < names.length; i++) {
             String value = values[i].fill(exchange);
             if (value != null) {

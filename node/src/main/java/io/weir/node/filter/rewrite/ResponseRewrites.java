@@ -6,7 +6,7 @@ import io.weir.node.filter.rewrite.RewriteFilter.HeaderRewrites;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.CompiledTemplate;
-import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
+import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class ResponseRewrites {
     }
 
     /** Resolves the request variables. */
-    Bound bind(FilterContext exchange) throws UnfitValue {
+    Bound bind(FilterContext exchange) throws TemplateValueException {
         CompiledTemplate.Bound[][] values = new CompiledTemplate.Bound[rules.length][];
         for (int i = 0; i < rules.length; i++) {
             values[i] = rules[i].bind(exchange);
@@ -50,7 +50,7 @@ final class ResponseRewrites {
                     CompiledEdits.of(edits.headers(), HeaderRewrites::encodingFor));
         }
 
-        CompiledTemplate.Bound[] bind(FilterContext exchange) throws UnfitValue {
+        CompiledTemplate.Bound[] bind(FilterContext exchange) throws TemplateValueException {
             CompiledTemplate.Bound[] bound = new CompiledTemplate.Bound[filled.count()];
             for (int i = 0; i < bound.length; i++) {
                 bound[i] = filled.value(i).bind(exchange);

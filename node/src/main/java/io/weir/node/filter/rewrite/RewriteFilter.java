@@ -6,8 +6,8 @@ import io.weir.config.model.RewritePolicy.TemplateEdits;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.CompiledTemplate;
-import io.weir.policy.api.support.CompiledTemplate.Landing;
-import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
+import io.weir.policy.api.support.CompiledTemplate.EncodingContext;
+import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import io.weir.policy.api.support.Escapes;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
@@ -41,13 +41,13 @@ public final class RewriteFilter implements Filter {
     public RewriteFilter(RewritePolicy policy) {
         RequestEdits request = policy.request();
         method = request.method().orElse("");
-        path = request.path().map(template -> CompiledTemplate.of(template, Landing.SEGMENT));
+        path = request.path().map(template -> CompiledTemplate.of(template, EncodingContext.SEGMENT));
         editsTarget = !method.isEmpty() || path.isPresent() || !request.query().isEmpty();
         query = new QueryEdits(
                 Set.copyOf(request.query().remove()),
                 request.query().rename(),
                 request.query().set().keySet());
-        parameters = CompiledEdits.of(request.query(), name -> Landing.QUERY);
+        parameters = CompiledEdits.of(request.query(), name -> EncodingContext.QUERY);
         fields = new HeaderRewrites(request.headers());
         answers = new ResponseRewrites(policy.response());
     }
@@ -65,13 +65,13 @@ public final class RewriteFilter implements Filter {
                 exchange.response().translate(bound::begin);
             }
             return Outcome.CONTINUE;
-        } catch (UnfitValue e) {
+        } catch (TemplateValueException e) {
             exchange.deny(e.problem());
             return Outcome.ANSWERED;
         }
     }
 
-    private void editTarget(FilterContext exchange) throws UnfitValue {
+    private void editTarget(FilterContext exchange) throws TemplateValueException {
         String as = exchange.request().method();
         if (!method.isEmpty() && exchange.head().method() != Method.HEAD) {
             as = method;
@@ -86,13 +86,13 @@ public final class RewriteFilter implements Filter {
         exchange.request().setTarget(as, path(exchange), edited.toString());
     }
 
-    private String path(FilterContext exchange) throws UnfitValue {
+    private String path(FilterContext exchange) throws TemplateValueException {
         if (path.isEmpty()) {
             return exchange.request().path();
         }
         String filled = path.get().path(exchange);
-        if (!Escapes.isSound(filled)) {
-            throw UnfitValue.ofPath();
+        if (!Escapes.isSafePath(filled)) {
+            throw TemplateValueException.ofPath();
         }
         return filled;
     }
@@ -118,12 +118,12 @@ public final class RewriteFilter implements Filter {
         }
 
         /** The encoding of values in this header. */
-        static Landing encodingFor(String name) {
-            return URLS.contains(name.toLowerCase(Locale.ROOT)) ? Landing.URL : Landing.FIELD;
+        static EncodingContext encodingFor(String name) {
+            return URLS.contains(name.toLowerCase(Locale.ROOT)) ? EncodingContext.URL : EncodingContext.FIELD;
         }
 
         /** Resolves all values before anything is changed. */
-        Prepared prepare(FilterContext exchange) throws UnfitValue {
+        Prepared prepare(FilterContext exchange) throws TemplateValueException {
             StringBuilder lines = new StringBuilder();
             List<FieldName> gone = new ArrayList<>(dropped.length + set.length + 2 * old.length);
             gone.addAll(List.of(dropped));

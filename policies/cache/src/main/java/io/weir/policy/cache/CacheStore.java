@@ -459,7 +459,7 @@ final class CacheStore {
 
     /** Reserves memory for an arriving body; false if there is not enough. */
     boolean reserve(long bytes) {
-        if (inFlight.addAndGet(bytes) <= policy.memoryBytes() && HeapRoom.ARRIVING_ANSWERS.take(bytes)) {
+        if (inFlight.addAndGet(bytes) <= policy.memoryBytes() && HeapRoom.ARRIVING_ANSWERS.tryReserve(bytes)) {
             return true;
         }
         inFlight.addAndGet(-bytes);
@@ -467,7 +467,7 @@ final class CacheStore {
     }
 
     void release(long bytes) {
-        HeapRoom.ARRIVING_ANSWERS.giveBack(bytes);
+        HeapRoom.ARRIVING_ANSWERS.release(bytes);
         inFlight.addAndGet(-bytes);
     }
 

@@ -12,8 +12,8 @@ import io.weir.config.model.Template;
 import io.weir.config.parse.TemplateText;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.CompiledTemplate;
-import io.weir.policy.api.support.CompiledTemplate.Landing;
-import io.weir.policy.api.support.CompiledTemplate.UnfitValue;
+import io.weir.policy.api.support.CompiledTemplate.EncodingContext;
+import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -65,7 +65,7 @@ abstract class JsonTemplate {
     private static JsonTemplate text(String text) {
         Template template = TemplateText.of(text);
         boolean plain = template.variables().findAny().isEmpty();
-        CompiledTemplate filling = CompiledTemplate.of(template, Landing.TEXT);
+        CompiledTemplate filling = CompiledTemplate.of(template, EncodingContext.TEXT);
         return plain ? new Constant(TextNode.valueOf(plain(template))) : new Filled(filling);
     }
 
@@ -103,7 +103,7 @@ abstract class JsonTemplate {
             try {
                 String text = filling.fill(exchange);
                 return text == null ? null : TextNode.valueOf(text);
-            } catch (UnfitValue e) {
+            } catch (TemplateValueException e) {
                 throw new IllegalStateException("a string cannot be encoded as JSON", e);
             }
         }

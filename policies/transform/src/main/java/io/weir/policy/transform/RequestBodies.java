@@ -74,7 +74,7 @@ final class RequestBodies {
     }
 
     private static Conclusion converted(FilterContext exchange, Conversion conversion, byte[] body, Rejecter refusal) {
-        if (!HeapRoom.COLLECTED_BODIES.isLeft()) {
+        if (!HeapRoom.COLLECTED_BODIES.hasRoom()) {
             return () -> refusal.refuse(exchange, TransformRefusals.OVERLOADED);
         }
         try {

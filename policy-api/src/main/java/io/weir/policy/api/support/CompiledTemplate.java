@@ -22,22 +22,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled template. Immutable. */
 public final class CompiledTemplate {
-    private static final Source OF_ANSWER = exchange -> null;
+    private static final VariableResolver OF_ANSWER = exchange -> null;
 
-    private final Landing landing;
+    private final EncodingContext encoding;
     private final Template.Part[] parts;
     /** Encoded literals; empty at placeholders. */
     private final String[] literals;
 
-    private final Source[] sources;
+    private final VariableResolver[] sources;
     private final FieldName[] fields;
     private final boolean ofAnswer;
 
-    private CompiledTemplate(List<Template.Part> list, Landing landing) {
-        this.landing = landing;
+    private CompiledTemplate(List<Template.Part> list, EncodingContext landing) {
+        this.encoding = landing;
         parts = list.toArray(Template.Part[]::new);
         literals = new String[parts.length];
-        sources = new Source[parts.length];
+        sources = new VariableResolver[parts.length];
         fields = new FieldName[parts.length];
         boolean answers = false;
         for (int i = 0; i < parts.length; i++) {
@@ -45,26 +45,26 @@ public final class CompiledTemplate {
             Variable variable = parts[i] instanceof Template.Filled filled ? filled.variable() : null;
             boolean later = variable != null && variable.kind().requiresResponse();
             answers |= later;
-            sources[i] = variable == null || later ? OF_ANSWER : Source.of(variable);
+            sources[i] = variable == null || later ? OF_ANSWER : VariableResolver.of(variable);
             fields[i] = FieldName.of(variable == null ? "" : variable.name());
         }
         ofAnswer = answers;
     }
 
-    public static CompiledTemplate of(Template template, Landing landing) {
+    public static CompiledTemplate of(Template template, EncodingContext landing) {
         return new CompiledTemplate(template.parts(), landing);
     }
 
     /**
      * The expanded, encoded text; null if a variable without a default is missing.
      *
-     * @throws UnfitValue if a value is invalid in this context
+     * @throws TemplateValueException if a value is invalid in this context
      */
-    public @Nullable String fill(FilterContext exchange) throws UnfitValue {
+    public @Nullable String fill(FilterContext exchange) throws TemplateValueException {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < parts.length; i++) {
             if (parts[i] instanceof Template.Filled filled) {
-                String value = spelled(filled, sources[i].of(exchange));
+                String value = encoded(filled, sources[i].of(exchange));
                 if (value == null) {
                     return null;
                 }
@@ -79,18 +79,18 @@ public final class CompiledTemplate {
     /**
      * Expands a path. Only the trailing wildcard may be missing or empty.
      *
-     * @throws UnfitValue if another value is missing, empty or invalid
+     * @throws TemplateValueException if another value is missing, empty or invalid
      */
-    public String path(FilterContext exchange) throws UnfitValue {
+    public String path(FilterContext exchange) throws TemplateValueException {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < parts.length; i++) {
             if (parts[i] instanceof Template.Filled filled) {
-                String value = spelled(filled, sources[i].of(exchange));
+                String value = encoded(filled, sources[i].of(exchange));
                 boolean ends = filled.variable().kind() == Variable.Kind.PATH_REST && i == parts.length - 1;
                 if (value != null && !value.isEmpty()) {
                     text.append(value);
                 } else if (!ends) {
-                    throw UnfitValue.missing(filled);
+                    throw TemplateValueException.missing(filled);
                 }
             } else {
                 text.append(literals[i]);
@@ -100,14 +100,14 @@ public final class CompiledTemplate {
     }
 
     /** Null when it is missing. */
-    private @Nullable String spelled(Template.Filled filled, @Nullable String found) throws UnfitValue {
-        String value = found == null ? filled.otherwise().map(landing::literal).orElse(null) : found;
+    private @Nullable String encoded(Template.Filled filled, @Nullable String found) throws TemplateValueException {
+        String value = found == null ? filled.otherwise().map(encoding::literal).orElse(null) : found;
         if (value == null) {
             return null;
         }
-        String spelled = landing.spell(filled.variable().kind(), value);
+        String spelled = encoding.encode(filled.variable().kind(), value);
         if (spelled == null) {
-            throw UnfitValue.of(filled);
+            throw TemplateValueException.of(filled);
         }
         return spelled;
     }
@@ -115,16 +115,16 @@ public final class CompiledTemplate {
     /**
      * Resolves the request variables; {@link Bound#fill} resolves the response variables.
      *
-     * @throws UnfitValue if a value is invalid in this context
+     * @throws TemplateValueException if a value is invalid in this context
      */
-    public Bound bind(FilterContext exchange) throws UnfitValue {
+    public Bound bind(FilterContext exchange) throws TemplateValueException {
         if (!ofAnswer) {
             return new Bound(this, new String[] {fill(exchange)});
         }
         @Nullable String[] known = new String[parts.length];
         for (int i = 0; i < parts.length; i++) {
             known[i] = parts[i] instanceof Template.Filled filled
-                    ? filled.variable().kind().requiresResponse() ? null : spelled(filled, sources[i].of(exchange))
+                    ? filled.variable().kind().requiresResponse() ? null : encoded(filled, sources[i].of(exchange))
                     : literals[i];
         }
         return new Bound(this, known);
@@ -154,8 +154,8 @@ public final class CompiledTemplate {
         String value = filled.variable().kind() == Variable.Kind.RESPONSE_STATUS
                 ? String.valueOf(answer.status())
                 : field(answer, fields[part]);
-        String taken = value == null ? filled.otherwise().map(landing::literal).orElse(null) : value;
-        return taken == null ? null : landing.spell(filled.variable().kind(), taken);
+        String taken = value == null ? filled.otherwise().map(encoding::literal).orElse(null) : value;
+        return taken == null ? null : encoding.encode(filled.variable().kind(), taken);
     }
 
     /** Repeated headers are comma-joined. */
@@ -174,7 +174,7 @@ public final class CompiledTemplate {
     }
 
     /** The context of a template value, which determines its encoding. */
-    public enum Landing {
+    public enum EncodingContext {
         /** One path segment; a wildcard suffix may span several. */
         SEGMENT,
         /** A value that is encoded when it is appended to a query. */
@@ -187,7 +187,7 @@ public final class CompiledTemplate {
 
         /** Null if the value is invalid in this context. */
         @Nullable
-        String spell(Variable.Kind kind, String value) {
+        String encode(Variable.Kind kind, String value) {
             return switch (this) {
                 case QUERY -> value;
                 case TEXT -> Escapes.text(value);
@@ -218,17 +218,17 @@ public final class CompiledTemplate {
     }
 
     /** Resolves a request variable to unescaped bytes, one per character. Immutable. */
-    private interface Source {
+    private interface VariableResolver {
         /** Null if the variable has no value. */
         @Nullable
         String of(FilterContext exchange);
 
         /** @param variable must not be a response variable */
-        static Source of(Variable variable) {
+        static VariableResolver of(Variable variable) {
             String name = variable.name();
             return switch (variable.kind()) {
                 case PATH -> exchange -> parameter(exchange, name);
-                case PATH_REST -> Source::rest;
+                case PATH_REST -> VariableResolver::rest;
                 case QUERY -> query(name);
                 case CONSUMER_NAME -> exchange -> consumer(exchange, ConsumerPlan::name);
                 case CONSUMER_GROUPS -> exchange -> consumer(exchange, consumer -> sorted(consumer.groups()));
@@ -273,7 +273,7 @@ public final class CompiledTemplate {
             return start < 0 || start + 1 >= head.pathEnd() ? null : head.text(start + 1, head.pathEnd());
         }
 
-        private static Source query(String name) {
+        private static VariableResolver query(String name) {
             byte[] wanted = name.getBytes(StandardCharsets.UTF_8);
             return exchange -> {
                 RequestHead head = exchange.head();
@@ -284,7 +284,7 @@ public final class CompiledTemplate {
             };
         }
 
-        private static Source field(String name) {
+        private static VariableResolver field(String name) {
             FieldName field = FieldName.of(name);
             return exchange -> exchange.request().header(field);
         }
@@ -315,31 +315,31 @@ public final class CompiledTemplate {
     }
 
     /** A template value is invalid in its context, or a required one is missing. */
-    public static final class UnfitValue extends Exception {
+    public static final class TemplateValueException extends Exception {
         private static final long serialVersionUID = 1L;
         private static final Problem UNFIT = Problem.of(400, "unfit-value", "A value is missing or not allowed");
 
         private final transient Problem problem;
 
-        private UnfitValue(Problem problem) {
+        private TemplateValueException(Problem problem) {
             super(problem.detail(), null, false, false);
             this.problem = problem;
         }
 
         /** For example, a control character in a header. */
-        static UnfitValue of(Template.Filled part) {
-            return new UnfitValue(
+        static TemplateValueException of(Template.Filled part) {
+            return new TemplateValueException(
                     UNFIT.withDetail(part.variable() + " has a value that is not allowed in this position"));
         }
 
         /** A value needed for the path is missing. */
-        static UnfitValue missing(Template.Filled part) {
-            return new UnfitValue(UNFIT.withDetail(part.variable() + " is missing"));
+        static TemplateValueException missing(Template.Filled part) {
+            return new TemplateValueException(UNFIT.withDetail(part.variable() + " is missing"));
         }
 
         /** The expanded path would escape its intended location. */
-        public static UnfitValue ofPath() {
-            return new UnfitValue(UNFIT.withDetail("The rewritten path would point to another resource"));
+        public static TemplateValueException ofPath() {
+            return new TemplateValueException(UNFIT.withDetail("The rewritten path would point to another resource"));
         }
 
         /** The client-facing problem, which never contains the value. */

@@ -65,12 +65,15 @@ public final class Escapes {
      * Whether a generated path is safe: no dot segment (even between encoded slashes or before parameters), no NUL, and
      * no empty segment except a trailing one from the template.
      */
-    public static boolean isSound(String path) {
+    public static boolean isSafePath(String path) {
         int slash = 0;
         while (slash >= 0) {
             int next = path.indexOf('/', slash + 1);
             String segment = next < 0 ? path.substring(slash + 1) : path.substring(slash + 1, next);
-            if (segment.isEmpty() && next >= 0 || segment.equals(".") || segment.contains("%00") || climbs(segment)) {
+            if (segment.isEmpty() && next >= 0
+                    || segment.equals(".")
+                    || segment.contains("%00")
+                    || isTraversal(segment)) {
                 return false;
             }
             slash = next;
@@ -79,7 +82,7 @@ public final class Escapes {
     }
 
     /** Detects encoded traversal, as for client requests: servers that decode before resolving would escape the path. */
-    private static boolean climbs(String segment) {
+    private static boolean isTraversal(String segment) {
         int part = 0;
         while (part >= 0) {
             int slash = segment.indexOf("%2F", part);

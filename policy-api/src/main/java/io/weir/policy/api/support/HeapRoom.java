@@ -18,7 +18,7 @@ public final class HeapRoom {
     private HeapRoom() {}
 
     /** Reserves the bytes; returns false if they do not fit. */
-    public boolean take(long bytes) {
+    public boolean tryReserve(long bytes) {
         if (taken.addAndGet(bytes) <= most) {
             return true;
         }
@@ -32,11 +32,11 @@ public final class HeapRoom {
     }
 
     /** If false, work that would allocate more must wait or be rejected. */
-    public boolean isLeft() {
+    public boolean hasRoom() {
         return taken.get() < most;
     }
 
-    public void giveBack(long bytes) {
+    public void release(long bytes) {
         taken.addAndGet(-bytes);
     }
 }

@@ -36,7 +36,7 @@ final class EscapesTest {
                 "/a/%250           | true  | an encoded percent sign",
             })
     void aPathIsSoundOrNot(String path, boolean sound, String reason) {
-        assertThat(Escapes.isSound(path)).as(reason).isEqualTo(sound);
+        assertThat(Escapes.isSafePath(path)).as(reason).isEqualTo(sound);
     }
 
     @ParameterizedTest(name = "\"{0}\"")
