@@ -38,7 +38,7 @@ final class SoapFilter implements Filter {
     private final List<BodyEdits> edits;
     private final int mostBytes;
     private final BoundedWork workers;
-    private final RequestBodies bodies;
+    private final RequestBodyConverter bodies;
     private final boolean soapClients;
 
     SoapFilter(Transform policy, Soap soap, List<BodyEdits> edits, BoundedWork workers) {
@@ -47,7 +47,7 @@ final class SoapFilter implements Filter {
         this.edits = List.copyOf(edits);
         this.mostBytes = policy.bodyBytes();
         this.workers = workers;
-        this.bodies = new RequestBodies(policy.bodyBytes(), workers);
+        this.bodies = new RequestBodyConverter(policy.bodyBytes(), workers);
         this.soapClients = soap.side() == SoapSide.CLIENT;
     }
 

@@ -42,7 +42,7 @@ public final class TransformFilter implements Filter {
     private final List<BodyEdits> edits;
     private final int mostBytes;
     private final BoundedWork workers;
-    private final RequestBodies bodies;
+    private final RequestBodyConverter bodies;
 
     /** @param edits for requests in this order, for responses in the reverse one */
     public static Filter of(Transform policy, List<BodyEdits> edits, BoundedWork workers) {
@@ -59,7 +59,7 @@ public final class TransformFilter implements Filter {
         this.edits = List.copyOf(edits);
         this.mostBytes = policy.bodyBytes();
         this.workers = workers;
-        this.bodies = new RequestBodies(policy.bodyBytes(), workers);
+        this.bodies = new RequestBodyConverter(policy.bodyBytes(), workers);
     }
 
     @Override

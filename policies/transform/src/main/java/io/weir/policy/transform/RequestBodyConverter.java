@@ -10,7 +10,7 @@ import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
 
 /** Runs request body conversions: small ones on the loop, the rest on workers with bounded concurrency. */
-final class RequestBodies {
+final class RequestBodyConverter {
     private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
     private static final FieldName[] OF_THE_BYTES = {
         FieldName.of("content-digest"),
@@ -23,7 +23,7 @@ final class RequestBodies {
     private final BoundedWork workers;
 
     /** @param mostBytes the size limit of a body or, when streaming, of an item */
-    RequestBodies(int mostBytes, BoundedWork workers) {
+    RequestBodyConverter(int mostBytes, BoundedWork workers) {
         this.mostBytes = mostBytes;
         this.workers = workers;
     }
