@@ -54,13 +54,13 @@ final class AnswerConversion implements AnswerTranslation {
                     bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
         } else if (lines.coded()) {
             problem(
-                    TransformRefusals.BAD_ANSWER.withDetail("The response has a content coding that was not requested"),
+                    TransformProblems.BAD_ANSWER.withDetail("The response has a content coding that was not requested"),
                     to);
         } else if (found.streaming().isPresent()) {
             conversion = found;
             stream = new StreamedBody<>(found.streaming().get(), mostBytes, workers, new Side());
         } else if (lines.length() > mostBytes) {
-            problem(TransformRefusals.TOO_LARGE, to);
+            problem(TransformProblems.TOO_LARGE, to);
         } else {
             conversion = found;
             body = new ByteArrayOutputStream((int) Math.max(256, lines.length()));
@@ -77,7 +77,7 @@ final class AnswerConversion implements AnswerTranslation {
             to.body(data);
         } else if (all.size() + (long) data.length > mostBytes) {
             body = null;
-            problem(TransformRefusals.TOO_LARGE, to);
+            problem(TransformProblems.TOO_LARGE, to);
         } else {
             all.writeBytes(data);
         }
@@ -119,7 +119,7 @@ final class AnswerConversion implements AnswerTranslation {
             later.execute(() -> result.send(to));
         });
         if (!taken) {
-            later.execute(() -> problem(TransformRefusals.OVERLOADED, to));
+            later.execute(() -> problem(TransformProblems.OVERLOADED, to));
         }
     }
 
@@ -133,7 +133,7 @@ final class AnswerConversion implements AnswerTranslation {
             Conversion.Converted result = known.convert(bytes, status);
             return to -> send(result, to);
         } catch (BodyFault e) {
-            return to -> problem(TransformRefusals.ofAnswer(e), to);
+            return to -> problem(TransformProblems.ofAnswer(e), to);
         }
     }
 
@@ -160,7 +160,7 @@ final class AnswerConversion implements AnswerTranslation {
 
         @Override
         public Problem problem(BodyFault fault) {
-            return TransformRefusals.ofAnswer(fault);
+            return TransformProblems.ofAnswer(fault);
         }
 
         /** Once output has started, an error can no longer change the status. */

@@ -65,7 +65,7 @@ final class RequestBodyConverter {
             Conclusion conclusion = converted(exchange, conversion, body, refusal);
             exchange.loop().execute(() -> exchange.resume(conclusion.conclude()));
         });
-        return taken ? Outcome.WAIT : refusal.refuse(exchange, TransformRefusals.OVERLOADED);
+        return taken ? Outcome.WAIT : refusal.refuse(exchange, TransformProblems.OVERLOADED);
     }
 
     /** A result, computed on any thread, to apply on the loop. */
@@ -75,7 +75,7 @@ final class RequestBodyConverter {
 
     private static Conclusion converted(FilterContext exchange, Conversion conversion, byte[] body, Rejecter refusal) {
         if (!HeapRoom.COLLECTED_BODIES.hasRoom()) {
-            return () -> refusal.refuse(exchange, TransformRefusals.OVERLOADED);
+            return () -> refusal.refuse(exchange, TransformProblems.OVERLOADED);
         }
         try {
             Conversion.Converted result = conversion.convert(body, 0);

@@ -61,11 +61,11 @@ final class SoapFilter implements Filter {
         MediaType type = said == null ? null : MediaType.parse(said);
         boolean empty = exchange.body().length() == 0;
         if (!(empty && !soapClients) && (type == null || !takes(type))) {
-            return refuse(exchange, TransformRefusals.WRONG_TYPE);
+            return refuse(exchange, TransformProblems.WRONG_TYPE);
         }
         String coding = exchange.request().header(FieldName.of("content-encoding"));
         if (coding != null && !coding.equalsIgnoreCase("identity")) {
-            return refuse(exchange, TransformRefusals.ENCODED);
+            return refuse(exchange, TransformProblems.ENCODED);
         }
         prepare(exchange);
         String charset = type == null ? "" : type.charset();

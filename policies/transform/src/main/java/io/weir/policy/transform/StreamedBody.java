@@ -145,7 +145,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
             later.execute(() -> told.send(to));
         });
         if (!taken) {
-            later.execute(() -> refuse(TransformRefusals.OVERLOADED, to));
+            later.execute(() -> refuse(TransformProblems.OVERLOADED, to));
         }
     }
 

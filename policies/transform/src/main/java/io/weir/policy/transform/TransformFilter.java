@@ -85,7 +85,7 @@ public final class TransformFilter implements Filter {
         ConversionPlan plan =
                 offer == null ? new NegotiatedAnswer(formats, "", "", changes) : plan(exchange, offer, changes);
         if (plan == null) {
-            return TransformRefusals.NOT_ACCEPTABLE.withDetail(
+            return TransformProblems.NOT_ACCEPTABLE.withDetail(
                     "Available media types: " + String.join(", ", offer == null ? List.of() : offer.offer()));
         }
         if (plan.converts()) {
@@ -118,7 +118,7 @@ public final class TransformFilter implements Filter {
         Transform.Request taken = request;
         if (taken != null && (own == null || !takes(taken, own))) {
             exchange.response().addHeader("Accept", accepted(taken));
-            return deny(exchange, TransformRefusals.WRONG_TYPE);
+            return deny(exchange, TransformProblems.WRONG_TYPE);
         }
         if (type == null || own == null) {
             if (changes.isEmpty() || type != null && BodyFormat.isFile(type.essence())) {
@@ -126,7 +126,7 @@ public final class TransformFilter implements Filter {
             }
             exchange.response().addHeader("Accept", "application/json");
             return deny(
-                    exchange, TransformRefusals.WRONG_TYPE.withDetail("A body of this media type cannot be edited"));
+                    exchange, TransformProblems.WRONG_TYPE.withDetail("A body of this media type cannot be edited"));
         }
         BodyFormat wanted = taken == null ? own : BodyFormat.of(taken.to()).orElse(own);
         if (own == wanted && changes.isEmpty()) {
@@ -134,7 +134,7 @@ public final class TransformFilter implements Filter {
         }
         String coding = exchange.request().header(CONTENT_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("identity")) {
-            return deny(exchange, TransformRefusals.ENCODED);
+            return deny(exchange, TransformProblems.ENCODED);
         }
         String contentType = own == wanted || taken == null ? said : Formats.contentType(taken.to());
         Conversion conversion = new TreeConversion(

@@ -4,7 +4,7 @@ import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.Problem;
 
 /** Conversion problems, each listed in {@code docs/errors.md}. */
-final class TransformRefusals {
+final class TransformProblems {
     static final Problem WRONG_TYPE = Problem.of(415, "unsupported-media-type", "Unsupported media type");
     static final Problem ENCODED = WRONG_TYPE.withDetail("The body has a content coding");
     static final Problem NOT_ACCEPTABLE = Problem.of(406, "not-acceptable", "No acceptable media type");
@@ -13,7 +13,7 @@ final class TransformRefusals {
             Problem.of(502, "answer-too-large", "The upstream response is too large to convert");
     static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "The upstream response cannot be converted");
 
-    private TransformRefusals() {}
+    private TransformProblems() {}
 
     /** The problem for a faulty backend response. */
     static Problem ofAnswer(BodyFault fault) {
