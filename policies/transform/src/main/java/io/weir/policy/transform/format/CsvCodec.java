@@ -225,7 +225,8 @@ public final class CsvCodec implements Codec {
             for (int i = 0; i < names.size(); i++) {
                 String text = values.get(i);
                 object.set(
-                        names.get(i), form.types() == Types.INFERRED ? Inference.value(text) : TextNode.valueOf(text));
+                        names.get(i),
+                        form.types() == Types.INFERRED ? TypeInference.value(text) : TextNode.valueOf(text));
             }
             return object;
         }

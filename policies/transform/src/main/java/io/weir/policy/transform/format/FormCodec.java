@@ -193,7 +193,7 @@ public final class FormCodec implements Codec {
                 throw mixed();
             }
             node.items |= append;
-            node.values.add(types == Types.INFERRED ? Inference.value(text) : TextNode.valueOf(text));
+            node.values.add(types == Types.INFERRED ? TypeInference.value(text) : TextNode.valueOf(text));
         }
 
         private static BodyFault mixed() {

@@ -236,7 +236,7 @@ final class XmlElement {
         boolean texts = form.types() == Transform.Types.TEXT || form.texts().contains(name);
         return texts
                 ? TextNode.valueOf(TreeBuilder.wellFormed(content))
-                : Inference.value(TreeBuilder.wellFormed(content));
+                : TypeInference.value(TreeBuilder.wellFormed(content));
     }
 
     private JsonNode literal(String content) throws BodyFault {

@@ -163,7 +163,7 @@ final class XmlWriter {
 
     private String typeOf(String name, JsonNode value, String text, boolean besides) {
         boolean texts = form.types() == Transform.Types.TEXT || form.texts().contains(name);
-        boolean inferred = !texts && Inference.other(text) != null;
+        boolean inferred = !texts && TypeInference.other(text) != null;
         if (value.isTextual()) {
             return inferred || besides && text.isEmpty() ? type("string") : "";
         }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Infers types in formats that have only strings. A number must be in plain JSON notation and fit a double, which most
  * parsers use: {@code 007} and {@code 1e5} stay strings.
  */
-final class Inference {
+final class TypeInference {
     private static final int MAX_DIGITS = 15;
 
-    private Inference() {}
+    private TypeInference() {}
 
     static JsonNode value(String text) {
         JsonNode other = other(text);
