@@ -1,8 +1,8 @@
 package io.weir.policy.transform;
 
 import io.weir.policy.transform.format.BodyFault;
-import io.weir.policy.transform.format.Records;
-import io.weir.policy.transform.format.Records.ItemReader;
+import io.weir.policy.transform.format.RecordSplitter;
+import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -40,7 +40,7 @@ interface Conversion {
      * @param reader creates the item reader for one body
      * @param toLines writes JSON lines instead of an array
      */
-    record Streaming(Records.Form pieces, Supplier<ItemReader> reader, boolean toLines) {}
+    record Streaming(RecordSplitter.Form pieces, Supplier<ItemReader> reader, boolean toLines) {}
 
     /** @param status the resulting response status */
     record Converted(int status, String contentType, byte[] body) {}

@@ -5,8 +5,8 @@ import io.weir.policy.api.BodyTranslation;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.format.JsonCodec;
-import io.weir.policy.transform.format.Records;
-import io.weir.policy.transform.format.Records.ItemReader;
+import io.weir.policy.transform.format.RecordSplitter;
+import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import io.weir.protocol.http.Problem;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
     private static final byte[] END = {']'};
     private static final byte[] EMPTY = {'[', ']'};
 
-    private final Records records;
+    private final RecordSplitter records;
     private final boolean toLines;
     private final ItemReader reader;
     private final BoundedWork workers;
@@ -45,7 +45,7 @@ final class StreamedBody<T extends BodyTranslation.Body> {
     /** @param mostBytes the size limit of an item */
     StreamedBody(Conversion.Streaming how, int mostBytes, BoundedWork workers, Side<T> side) {
         this.toLines = how.toLines();
-        this.records = new Records(how.pieces(), mostBytes);
+        this.records = new RecordSplitter(how.pieces(), mostBytes);
         this.reader = how.reader().get();
         this.workers = workers;
         this.side = side;

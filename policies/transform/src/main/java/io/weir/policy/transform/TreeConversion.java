@@ -7,8 +7,8 @@ import io.weir.policy.transform.format.Codec;
 import io.weir.policy.transform.format.CsvCodec;
 import io.weir.policy.transform.format.JsonCodec;
 import io.weir.policy.transform.format.NdjsonCodec;
-import io.weir.policy.transform.format.Records;
-import io.weir.policy.transform.format.Records.ItemReader;
+import io.weir.policy.transform.format.RecordSplitter;
+import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import io.weir.policy.transform.format.TextBytes;
 import java.util.List;
 import java.util.Optional;
@@ -41,11 +41,11 @@ record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to
         if (!edits.isEmpty() || !TextBytes.isUtf8(charset) || !toLines && !(to instanceof JsonCodec)) {
             return Optional.empty();
         } else if (from instanceof CsvCodec csv) {
-            return Optional.of(new Streaming(Records.Form.CSV, csv::items, toLines));
+            return Optional.of(new Streaming(RecordSplitter.Form.CSV, csv::items, toLines));
         } else if (toLines && from instanceof JsonCodec json) {
-            return Optional.of(new Streaming(Records.Form.ARRAY, () -> texts(json), true));
+            return Optional.of(new Streaming(RecordSplitter.Form.ARRAY, () -> texts(json), true));
         } else if (from instanceof NdjsonCodec && to instanceof JsonCodec json) {
-            return Optional.of(new Streaming(Records.Form.LINES, () -> texts(json), false));
+            return Optional.of(new Streaming(RecordSplitter.Form.LINES, () -> texts(json), false));
         }
         return Optional.empty();
     }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
-import io.weir.policy.transform.format.Records.ItemReader;
+import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import io.weir.policy.transform.format.TextBytes.XmlText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

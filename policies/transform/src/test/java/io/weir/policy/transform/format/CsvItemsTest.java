@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weir.policy.transform.Transform;
-import io.weir.policy.transform.format.Records.ItemReader;
+import io.weir.policy.transform.format.RecordSplitter.ItemReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
@@ -23,7 +23,7 @@ class CsvItemsTest {
     private static final String[] ENDS = {"\n", "\r\n", "\n\n", "\r"};
 
     private static JsonNode inPieces(byte[] body, Random random) throws BodyFault {
-        Records records = new Records(Records.Form.CSV, 1 << 20);
+        RecordSplitter records = new RecordSplitter(RecordSplitter.Form.CSV, 1 << 20);
         ItemReader reader = CODEC.items();
         ArrayNode all = JsonNodeFactory.instance.arrayNode();
         for (int at = 0; at < body.length; ) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Splits a byte stream into JSON array items, JSON lines or CSV records. Tracks only brackets, quotes and line ends;
  * validation is left to the item parser. One per body.
  */
-public final class Records {
+public final class RecordSplitter {
     private final Form form;
     private final int mostBytes;
     private byte[] buffer = new byte[1024];
@@ -45,7 +45,7 @@ public final class Records {
     }
 
     /** @param mostBytes the size limit of a piece */
-    public Records(Form form, int mostBytes) {
+    public RecordSplitter(Form form, int mostBytes) {
         this.form = form;
         this.mostBytes = mostBytes;
         state = form == Form.LINES ? State.ITEM : State.BEGIN;
@@ -206,7 +206,7 @@ public final class Records {
         return null;
     }
 
-    /** Parses items from the pieces that {@link Records} produces. One per body; not thread-safe. */
+    /** Parses items from the pieces that {@link RecordSplitter} produces. One per body; not thread-safe. */
     public interface ItemReader {
         /** The items in a piece; may be empty. */
         List<JsonNode> read(byte[] piece) throws BodyFault;
