@@ -245,7 +245,7 @@ final class SoapFilter implements Filter {
                 @Override
                 public Converted convert(byte[] body, int status) throws BodyFault {
                     SoapMessage message = SoapMessage.read(body, charset, soap.version(), form, depth);
-                    if (message.obliges()) {
+                    if (message.mustUnderstand()) {
                         throw new BodyFault(
                                 Problem.of(400, "soap-must-understand", "A mandatory SOAP header is not supported"));
                     }

@@ -102,7 +102,7 @@ public final class CborCodec implements Codec {
         private static final int TAG = 6;
         private static final int BREAK = 0xff;
         /** Marks an indefinite length. */
-        private static final int OPEN = 31;
+        private static final int INDEFINITE = 31;
 
         private final byte[] body;
         private final ByteBuffer in;
@@ -182,12 +182,12 @@ public final class CborCodec implements Codec {
         }
 
         private byte[] string(int more, int type) throws BodyFault {
-            if (more != OPEN) {
+            if (more != INDEFINITE) {
                 return bytes(length(more));
             }
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             for (int head = unsigned(); head != BREAK; head = unsigned()) {
-                if (head >> 5 != type || (head & 0x1f) == OPEN) {
+                if (head >> 5 != type || (head & 0x1f) == INDEFINITE) {
                     throw noCbor();
                 }
                 byte[] chunk = bytes(length(head & 0x1f));
@@ -218,7 +218,7 @@ public final class CborCodec implements Codec {
 
         private void array(int more) throws BodyFault {
             tree.array();
-            if (more == OPEN) {
+            if (more == INDEFINITE) {
                 for (int head = unsigned(); head != BREAK; head = unsigned()) {
                     item(head, 0);
                 }
@@ -232,7 +232,7 @@ public final class CborCodec implements Codec {
 
         private void object(int more) throws BodyFault {
             tree.object();
-            if (more == OPEN) {
+            if (more == INDEFINITE) {
                 for (int head = unsigned(); head != BREAK; head = unsigned()) {
                     member(head);
                 }
@@ -303,7 +303,7 @@ public final class CborCodec implements Codec {
         private void simple(int more) throws BodyFault {
             switch (more) {
                 case 20, 21 -> tree.put(BooleanNode.valueOf(more == 21));
-                case 22, 23 -> tree.nothing();
+                case 22, 23 -> tree.nullValue();
                 case 25 -> half(in.getShort());
                 case 26 -> real(in.getFloat(), true);
                 case 27 -> real(in.getDouble(), false);

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.Types;
 import io.weir.policy.transform.format.RecordSplitter.ItemReader;
-import io.weir.policy.transform.format.TextBytes.XmlText;
+import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,7 +27,7 @@ public final class CsvCodec implements Codec {
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
         CsvItems items = new CsvItems(form);
-        JsonNode all = JsonNodeFactory.instance.arrayNode().addAll(items.objects(XmlText.decode(body, charset)));
+        JsonNode all = JsonNodeFactory.instance.arrayNode().addAll(items.objects(XmlCharsets.decode(body, charset)));
         items.end();
         return all;
     }
@@ -131,13 +131,13 @@ public final class CsvCodec implements Codec {
         private static final String SEPARATOR = "sep=";
 
         /** The cost of an object, counted in values. */
-        private static final int OF_A_RECORD = 4;
+        private static final int RECORD_COST = 4;
 
         /** Every row repeats all names, so a long name and many short rows could exhaust memory. */
         private static final long MAX_NAMED = 8L << 20;
 
         /** When streaming, names may additionally take this multiple of the input size. */
-        private static final int TIMES = 64;
+        private static final int MAX_NAME_EXPANSION = 64;
 
         private final Transform.Csv form;
         private char delimiter;
@@ -157,8 +157,8 @@ public final class CsvCodec implements Codec {
 
         @Override
         public List<JsonNode> read(byte[] piece) throws BodyFault {
-            mostNamed += (long) TIMES * piece.length;
-            return objects(names.isEmpty() ? XmlText.decode(piece, "") : TextBytes.utf8(piece, ""));
+            mostNamed += (long) MAX_NAME_EXPANSION * piece.length;
+            return objects(names.isEmpty() ? XmlCharsets.decode(piece, "") : TextBytes.utf8(piece, ""));
         }
 
         /** @param all whole records */
@@ -176,7 +176,7 @@ public final class CsvCodec implements Codec {
                     throw BodyFault.malformed(
                             "Line " + records.line() + " has " + values.size() + " fields, not " + names.size());
                 }
-                if ((objects.size() + 1L) * (names.size() + OF_A_RECORD) > TreeBuilder.MAX_VALUES) {
+                if ((objects.size() + 1L) * (names.size() + RECORD_COST) > TreeBuilder.MAX_VALUES) {
                     throw TreeBuilder.tooMany();
                 }
                 named += namesLength;

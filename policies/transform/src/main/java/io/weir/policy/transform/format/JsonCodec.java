@@ -69,7 +69,7 @@ public final class JsonCodec implements Codec {
             case VALUE_STRING -> tree.text(parser.getText());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> tree.number(parser.getText());
             case VALUE_TRUE, VALUE_FALSE -> tree.put(BooleanNode.valueOf(token == JsonToken.VALUE_TRUE));
-            default -> tree.nothing();
+            default -> tree.nullValue();
         }
     }
 

@@ -168,7 +168,7 @@ public final class MsgpackCodec implements Codec {
 
         private void typed(int type) throws BodyFault {
             switch (type) {
-                case 0xc0 -> tree.nothing();
+                case 0xc0 -> tree.nullValue();
                 case 0xc2, 0xc3 -> tree.put(BooleanNode.valueOf(type == 0xc3));
                 case 0xc4, 0xc5, 0xc6 -> tree.text(base64(length(type - 0xc4)));
                 case 0xca -> real(in.getFloat(), true);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
-import io.weir.policy.transform.format.TextBytes.XmlText;
+import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.policy.transform.format.XmlCodec.XmlReader;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public final class ProblemXmlCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
-        JsonNode tree = XmlReader.read(XmlText.decode(body, charset), FORM, depth);
+        JsonNode tree = XmlReader.read(XmlCharsets.decode(body, charset), FORM, depth);
         if (tree instanceof ObjectNode problem) {
             problem.remove("@xmlns");
         }

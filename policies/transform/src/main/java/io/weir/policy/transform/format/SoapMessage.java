@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.transform.Transform;
 import io.weir.policy.transform.Transform.SoapVersion;
-import io.weir.policy.transform.format.TextBytes.XmlText;
+import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.policy.transform.format.XmlCodec.XmlReader;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +18,9 @@ import java.util.Optional;
  * @param namespace of the body's single element
  * @param name its local name
  * @param value its content; an empty element is an empty object
- * @param obliges whether a header has {@code mustUnderstand}
+ * @param mustUnderstand whether a header has {@code mustUnderstand}
  */
-public record SoapMessage(String namespace, String name, JsonNode value, boolean obliges) {
+public record SoapMessage(String namespace, String name, JsonNode value, boolean mustUnderstand) {
     private static final Map<SoapVersion, String> ENVELOPES = Map.of(
             SoapVersion.V1_1, "http://schemas.xmlsoap.org/soap/envelope/",
             SoapVersion.V1_2, "http://www.w3.org/2003/05/soap-envelope");
@@ -33,7 +33,7 @@ public record SoapMessage(String namespace, String name, JsonNode value, boolean
     /** @throws BodyFault if it is not an envelope of this version */
     public static SoapMessage read(byte[] body, String charset, SoapVersion version, Transform.Xml form, int depth)
             throws BodyFault {
-        XmlElement envelope = XmlReader.bare(XmlText.decode(body, charset), form, depth);
+        XmlElement envelope = XmlReader.bare(XmlCharsets.decode(body, charset), form, depth);
         String own = namespace(version);
         if (!envelope.isNamed(own, "Envelope")) {
             throw BodyFault.malformed("The body is not an envelope of SOAP " + version.spelling());

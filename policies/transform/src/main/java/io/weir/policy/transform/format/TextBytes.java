@@ -37,7 +37,7 @@ public final class TextBytes {
      * Decodes an XML document. The encoding comes from the BOM, then {@code Content-Type}, then the XML declaration, and
      * defaults to UTF-8 (RFC 7303 §3).
      */
-    static final class XmlText {
+    static final class XmlCharsets {
         private static final int MAX_DECLARATION_LENGTH = 200;
         private static final Map<String, Charset> KNOWN = Map.of(
                 "utf-8", StandardCharsets.UTF_8,
@@ -50,7 +50,7 @@ public final class TextBytes {
                 "utf-16be", StandardCharsets.UTF_16BE,
                 "utf-16le", StandardCharsets.UTF_16LE);
 
-        private XmlText() {}
+        private XmlCharsets() {}
 
         static String decode(byte[] body, String charset) throws BodyFault {
             if (begins(body, 0xef, 0xbb, 0xbf)) {

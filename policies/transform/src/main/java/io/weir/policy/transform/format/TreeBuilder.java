@@ -132,7 +132,7 @@ final class TreeBuilder {
         return whole;
     }
 
-    void nothing() throws BodyFault {
+    void nullValue() throws BodyFault {
         put(NullNode.instance);
     }
 }

@@ -5,7 +5,7 @@ import com.ctc.wstx.stax.WstxInputFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weir.policy.transform.Transform;
-import io.weir.policy.transform.format.TextBytes.XmlText;
+import io.weir.policy.transform.format.TextBytes.XmlCharsets;
 import io.weir.policy.transform.format.XmlElement.XmlNames;
 import java.io.StringReader;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class XmlCodec implements Codec {
 
     @Override
     public JsonNode read(byte[] body, String charset) throws BodyFault {
-        return XmlReader.read(XmlText.decode(body, charset), form, depth);
+        return XmlReader.read(XmlCharsets.decode(body, charset), form, depth);
     }
 
     @Override

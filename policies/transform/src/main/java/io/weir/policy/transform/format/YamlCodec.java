@@ -164,7 +164,7 @@ public final class YamlCodec implements Codec {
 
         static void put(TreeBuilder tree, String text) throws BodyFault {
             switch (text) {
-                case "", "~", "null", "Null", "NULL" -> tree.nothing();
+                case "", "~", "null", "Null", "NULL" -> tree.nullValue();
                 case "true", "True", "TRUE" -> tree.put(BooleanNode.TRUE);
                 case "false", "False", "FALSE" -> tree.put(BooleanNode.FALSE);
                 default -> other(tree, text);
