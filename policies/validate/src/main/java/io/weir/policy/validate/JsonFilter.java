@@ -6,7 +6,7 @@ import io.weir.config.json.JsonText;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
-import io.weir.policy.validate.BodyChecks.BodyCheck;
+import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.Problem.Fault;
@@ -20,11 +20,11 @@ final class JsonFilter implements Filter {
     private static final int USUAL_WITH_BODY = Method.POST.bit() | Method.PUT.bit() | Method.PATCH.bit();
 
     private final BodyCheck check;
-    private final BodyChecks checks;
+    private final BodyCheckRunner checks;
     private final boolean required;
 
     /** @param required POST, PUT and PATCH need a body */
-    JsonFilter(BodyCheck check, BodyChecks checks, boolean required) {
+    JsonFilter(BodyCheck check, BodyCheckRunner checks, boolean required) {
         this.check = check;
         this.checks = checks;
         this.required = required;

@@ -3,7 +3,7 @@ package io.weir.policy.validate;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
-import io.weir.policy.validate.BodyChecks.BodyCheck;
+import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Problem;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Validates requests against an OpenAPI description: path and method, then parameters, then the body. */
 final class OpenApiFilter implements Filter {
     private final ContractPaths paths;
-    private final BodyChecks checks;
+    private final BodyCheckRunner checks;
 
-    OpenApiFilter(ContractPaths paths, BodyChecks checks) {
+    OpenApiFilter(ContractPaths paths, BodyCheckRunner checks) {
         this.paths = paths;
         this.checks = checks;
     }

@@ -22,7 +22,7 @@ public final class ValidationFilters {
 
     /** @throws io.weir.policy.api.StagingException when the policy's contract cannot be used */
     public static Filter of(Validation policy, DocumentFiles files, BoundedWork workers) {
-        BodyChecks checks = new BodyChecks(workers, policy.bodyBytes());
+        BodyCheckRunner checks = new BodyCheckRunner(workers, policy.bodyBytes());
         Optional<Validation.Contract> contract = policy.contract();
         if (contract.isEmpty()) {
             return new JsonFilter(new JsonCheck(policy.json(), null), checks, false);
@@ -40,7 +40,7 @@ public final class ValidationFilters {
 
     /** A contract that has been compiled. */
     interface Compiled {
-        Filter filter(BodyChecks checks);
+        Filter filter(BodyCheckRunner checks);
     }
 
     /** @throws SchemaException with all errors */

@@ -8,7 +8,7 @@ import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
-import io.weir.policy.validate.BodyChecks.BodyCheck;
+import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.policy.validate.Faults.SchemaException;
 import io.weir.protocol.http.Method;

@@ -7,7 +7,7 @@ import io.weir.protocol.http.Problem;
 import org.jspecify.annotations.Nullable;
 
 /** Runs body checks: small, cheap ones on the loop, the rest on workers with bounded concurrency. */
-final class BodyChecks {
+final class BodyCheckRunner {
     /** The largest body checked on the loop: parsed in 50 µs, and validated in 200 µs with most schemas. */
     private static final int SMALL = 16 * 1024;
 
@@ -23,7 +23,7 @@ final class BodyChecks {
     private final int mostBytes;
 
     /** @param mostBytes larger bodies are rejected */
-    BodyChecks(BoundedWork workers, int mostBytes) {
+    BodyCheckRunner(BoundedWork workers, int mostBytes) {
         this.workers = workers;
         this.mostBytes = mostBytes;
     }
