@@ -12,12 +12,12 @@ final class BodyCheckRunner {
     private static final int SMALL = 16 * 1024;
 
     /** Two milliseconds at most. */
-    private static final long FEW_STEPS = 10_000;
+    private static final long LOOP_STEPS = 10_000;
 
     /** A quarter of a second plus two seconds per megabyte: about 100 times the cost of typical schemas. */
-    private static final long MANY_STEPS = 1_000_000;
+    private static final long WORKER_STEPS = 1_000_000;
 
-    private static final long STEPS_OF_A_BYTE = 8;
+    private static final long STEPS_PER_BYTE = 8;
 
     private final BoundedWork workers;
     private final int mostBytes;
@@ -45,13 +45,13 @@ final class BodyCheckRunner {
             throw new IllegalStateException("the body was collected");
         }
         if (body.length <= SMALL) {
-            Problem problem = check.check(body, FEW_STEPS);
+            Problem problem = check.check(body, LOOP_STEPS);
             if (!Refusals.TOO_COSTLY.equals(problem)) {
                 return conclude(exchange, problem);
             }
         }
         boolean taken = workers.take(() -> {
-            Problem problem = check.check(body, MANY_STEPS + STEPS_OF_A_BYTE * body.length);
+            Problem problem = check.check(body, WORKER_STEPS + STEPS_PER_BYTE * body.length);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, problem)));
         });
         return taken ? Filter.Outcome.WAIT : conclude(exchange, Refusals.OVERLOADED);

@@ -23,7 +23,7 @@ final class BodySchema {
     @Nullable
     List<Fault> check(JsonNode value, long mostSteps) {
         Steps steps = new Steps(mostSteps, MAX_FAULTS);
-        boolean ended = steps.take(() -> schema.validate(steps, value));
+        boolean ended = steps.run(() -> schema.validate(steps, value));
         return ended
                 ? steps.found().stream()
                         .map(SchemaFaults::of)

@@ -110,7 +110,7 @@ final class ContentReader {
         if (type.isForm() && schema != null) {
             return new Kind(type.essence(), Form.FORM, at);
         }
-        if (schema != null && !saysNothing(schema)) {
+        if (schema != null && !acceptsAnyBytes(schema)) {
             throw new SchemaException(
                     at,
                     "has constraints that cannot be checked for " + type.essence()
@@ -120,7 +120,7 @@ final class ContentReader {
     }
 
     /** Whether the schema accepts any bytes: OpenAPI describes raw content as an unconstrained {@code type: string}. */
-    private static boolean saysNothing(JsonNode schema) {
+    private static boolean acceptsAnyBytes(JsonNode schema) {
         if (schema.isBoolean()) {
             return schema.booleanValue();
         }
@@ -225,7 +225,7 @@ final class ContentReader {
                     return problem;
                 }
             }
-            return JsonCheck.hold(form, schema, mostSteps);
+            return JsonCheck.validate(form, schema, mostSteps);
         }
 
         private @Nullable Problem add(ObjectNode form, QueryParameter field) {

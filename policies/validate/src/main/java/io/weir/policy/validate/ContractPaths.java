@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
 /** An index of OpenAPI paths and operations, bucketed by segment count and first segment. Immutable. */
 final class ContractPaths {
     private final String base;
-    private final Map<Shelf, List<Entry>> shelves;
+    private final Map<PathBucket, List<Entry>> buckets;
 
-    private ContractPaths(String base, Map<Shelf, List<Entry>> shelves) {
+    private ContractPaths(String base, Map<PathBucket, List<Entry>> shelves) {
         this.base = base;
-        this.shelves = shelves;
+        this.buckets = shelves;
     }
 
     /** @param first empty where the first segment has a parameter */
-    private record Shelf(int size, String first) {}
+    private record PathBucket(int size, String first) {}
 
-    private record Entry(PathTemplate template, EnumMap<Method, ContractReader.Operation> operations) {}
+    private record Entry(OpenApiPath template, EnumMap<Method, ContractReader.Operation> operations) {}
 
     /** A matched path template and the request's segments. */
-    record Match(PathTemplate template, String[] segments, EnumMap<Method, ContractReader.Operation> operations) {
+    record Match(OpenApiPath template, String[] segments, EnumMap<Method, ContractReader.Operation> operations) {
         /** HEAD is GET without its content (RFC 9110 §9.3.2). */
         ContractReader.@Nullable Operation operation(Method method) {
             ContractReader.Operation found = operations.get(method);
@@ -61,7 +61,7 @@ final class ContractPaths {
     }
 
     private @Nullable Match find(String[] segments, String first) {
-        for (Entry entry : shelves.getOrDefault(new Shelf(segments.length, first), List.of())) {
+        for (Entry entry : buckets.getOrDefault(new PathBucket(segments.length, first), List.of())) {
             if (entry.template().matches(segments)) {
                 return new Match(entry.template(), segments, entry.operations());
             }
@@ -83,7 +83,7 @@ final class ContractPaths {
             String pointer = Pointers.child("/paths", path);
             Entry known = byPath.get(path);
             if (known == null) {
-                known = new Entry(PathTemplate.of(path, pointer), ContractReader.none());
+                known = new Entry(OpenApiPath.of(path, pointer), ContractReader.none());
                 byPath.put(path, known);
                 String same = shapes.put(known.template().shape(), path);
                 if (same != null) {
@@ -95,24 +95,24 @@ final class ContractPaths {
         }
 
         ContractPaths build() {
-            Map<Shelf, List<Entry>> shelves = new HashMap<>();
+            Map<PathBucket, List<Entry>> shelves = new HashMap<>();
             for (Entry entry : byPath.values()) {
-                Shelf shelf =
-                        new Shelf(entry.template().size(), entry.template().first());
+                PathBucket shelf =
+                        new PathBucket(entry.template().size(), entry.template().first());
                 shelves.computeIfAbsent(shelf, key -> new ArrayList<>()).add(entry);
             }
             for (List<Entry> entries : shelves.values()) {
-                entries.sort((one, other) -> PathTemplate.compare(one.template(), other.template()));
+                entries.sort((one, other) -> OpenApiPath.compare(one.template(), other.template()));
             }
             return new ContractPaths(base, shelves);
         }
     }
 
     /** A path template such as {@code /orders/{id}.json}, matched by segment against the normalised, encoded path. */
-    static final class PathTemplate {
+    static final class OpenApiPath {
         private final List<Segment> segments;
 
-        private PathTemplate(List<Segment> segments) {
+        private OpenApiPath(List<Segment> segments) {
             this.segments = segments;
         }
 
@@ -137,7 +137,7 @@ final class ContractPaths {
             }
         }
 
-        static PathTemplate of(String path, String pointer) throws SchemaException {
+        static OpenApiPath of(String path, String pointer) throws SchemaException {
             if (!path.startsWith("/")) {
                 throw new SchemaException(pointer, "does not begin with a slash");
             }
@@ -145,7 +145,7 @@ final class ContractPaths {
             for (String segment : path.substring(1).split("/", -1)) {
                 segments.add(segment(segment, pointer));
             }
-            return new PathTemplate(segments);
+            return new OpenApiPath(segments);
         }
 
         private static Segment segment(String text, String pointer) throws SchemaException {
@@ -244,7 +244,7 @@ final class ContractPaths {
         }
 
         /** Sorts the more specific template first (OpenAPI, Paths Object). */
-        static int compare(PathTemplate one, PathTemplate other) {
+        static int compare(OpenApiPath one, OpenApiPath other) {
             for (int i = 0; i < Math.min(one.size(), other.size()); i++) {
                 int rank = Integer.compare(
                         one.segments.get(i).rank(), other.segments.get(i).rank());

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.validate.ContentReader.BodyContent;
-import io.weir.policy.validate.ContractPaths.PathTemplate;
+import io.weir.policy.validate.ContractPaths.OpenApiPath;
 import io.weir.policy.validate.Faults.SchemaException;
 import io.weir.policy.validate.Parameter.ParameterReader;
 import io.weir.protocol.http.Method;
@@ -108,7 +108,7 @@ final class ContractReader {
         if (own.stream().distinct().count() != own.size()) {
             throw new SchemaException(Pointers.child(operation.pointer(), "parameters"), "has a parameter twice");
         }
-        PathTemplate.checkNames(path, parameters.values(), operation.pointer());
+        OpenApiPath.checkNames(path, parameters.values(), operation.pointer());
         drafts.add(new Draft(
                 path,
                 method,

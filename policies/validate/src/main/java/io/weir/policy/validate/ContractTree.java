@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.validate.Faults.SchemaException;
-import io.weir.policy.validate.SchemaReview.SchemaParts;
+import io.weir.policy.validate.SchemaReview.Subschemas;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -90,7 +90,7 @@ final class ContractTree {
     /** Makes schemas ready to be compiled. */
     void review(List<String> schemas, Faults faults) throws SchemaException {
         if (older) {
-            OlderSchemas translation = new OlderSchemas(root, faults);
+            OpenApi30Schemas translation = new OpenApi30Schemas(root, faults);
             for (String pointer : schemas) {
                 translation.translate(pointer);
             }
@@ -107,7 +107,7 @@ final class ContractTree {
      * {@code $ref} (ignored) and {@code readOnly} members (optional in requests). Keywords undefined in 3.0 are rejected as
      * ambiguous. Single use.
      */
-    private static final class OlderSchemas {
+    private static final class OpenApi30Schemas {
         private static final Set<String> KNOWN = Set.of(
                 "title",
                 "multipleOf",
@@ -150,7 +150,7 @@ final class ContractTree {
         private final Set<String> seen = new HashSet<>();
         private final Deque<String> waiting = new ArrayDeque<>();
 
-        OlderSchemas(ObjectNode root, Faults faults) {
+        OpenApi30Schemas(ObjectNode root, Faults faults) {
             this.root = root;
             this.faults = faults;
         }
@@ -183,7 +183,7 @@ final class ContractTree {
             exclusive(schema, "maximum", "exclusiveMaximum");
             optional(schema);
             nullable(schema, pointer);
-            SchemaParts.each(schema, pointer, (part, same) -> waiting.add(part));
+            Subschemas.each(schema, pointer, (part, same) -> waiting.add(part));
         }
 
         private static void known(ObjectNode schema, String pointer) throws SchemaException {

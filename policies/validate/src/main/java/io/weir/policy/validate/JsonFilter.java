@@ -68,11 +68,11 @@ final class JsonFilter implements Filter {
             if (wanted == null || tree == null) {
                 return read.refused();
             }
-            return hold(tree, wanted, mostSteps);
+            return validate(tree, wanted, mostSteps);
         }
 
         /** Null if the value is valid. */
-        static @Nullable Problem hold(JsonNode tree, BodySchema schema, long mostSteps) {
+        static @Nullable Problem validate(JsonNode tree, BodySchema schema, long mostSteps) {
             List<Fault> faults = schema.check(tree, mostSteps);
             if (faults == null) {
                 return Refusals.TOO_COSTLY;

@@ -90,7 +90,7 @@ final class OwnKeywords {
 
         @Override
         public void validate(ExecutionContext execution, JsonNode node, JsonNode root, NodePath location) {
-            if (!ValueFormat.holds(format, node)) {
+            if (!ValueFormat.matches(format, node)) {
                 execution.addError(error().instanceNode(node)
                         .instanceLocation(location)
                         .evaluationPath(execution.getEvaluationPath())
@@ -259,7 +259,7 @@ final class OwnKeywords {
         private ValueFormat() {}
 
         /** Unknown formats always pass, as do string formats applied to numbers. */
-        static boolean holds(String format, JsonNode value) {
+        static boolean matches(String format, JsonNode value) {
             if (value.isTextual()) {
                 Predicate<String> texts = TEXTS.get(format);
                 return texts == null || texts.test(value.textValue());

@@ -85,7 +85,7 @@ record Parameter(
     /** Reads parameters of a description. */
     static final class ParameterReader {
         /** OpenAPI, Parameter Object: definitions of these headers are ignored. */
-        private static final Set<String> ELSEWHERE = Set.of("accept", "content-type", "authorization");
+        private static final Set<String> IGNORED_HEADERS = Set.of("accept", "content-type", "authorization");
 
         private static final Set<String> PLAIN = Set.of("string", "number", "integer", "boolean", "null");
 
@@ -126,7 +126,7 @@ record Parameter(
             if (name.isEmpty()) {
                 throw new SchemaException(place.pointer(), "has no name");
             }
-            if (in == Parameter.In.HEADER && ELSEWHERE.contains(name.toLowerCase(Locale.ROOT))) {
+            if (in == Parameter.In.HEADER && IGNORED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
                 return Optional.empty();
             }
             if (!node.path("schema").isContainerNode() && !node.path("schema").isBoolean()) {

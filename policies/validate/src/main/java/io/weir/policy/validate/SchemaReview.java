@@ -103,7 +103,7 @@ final class SchemaReview {
         identity(schema, pointer);
         patterns(schema, pointer);
         references(schema, pointer);
-        SchemaParts.each(schema, pointer, (part, same) -> {
+        Subschemas.each(schema, pointer, (part, same) -> {
             waiting.add(part);
             if (same) {
                 loops.leads(pointer, part);
@@ -206,7 +206,7 @@ final class SchemaReview {
         /** @throws SchemaException at the first violation */
         static void check(JsonNode schema, String pointer) throws SchemaException {
             Steps steps = new Steps(STEPS, 1);
-            boolean ended = steps.take(() -> Loaded.SCHEMA.validate(steps, schema));
+            boolean ended = steps.run(() -> Loaded.SCHEMA.validate(steps, schema));
             if (!ended) {
                 throw new SchemaException(pointer, "is too large to check");
             }
@@ -267,7 +267,7 @@ final class SchemaReview {
     }
 
     /** Enumerates subschemas (2020-12 §10, §11). */
-    static final class SchemaParts {
+    static final class Subschemas {
         /** In-place applicators, which apply to the same value as their parent. */
         private static final List<String> SAME = List.of("not", "if", "then", "else");
 
@@ -283,7 +283,7 @@ final class SchemaReview {
         private static final List<String> INNER_MAPS =
                 List.of("properties", "patternProperties", "$defs", "definitions");
 
-        private SchemaParts() {}
+        private Subschemas() {}
 
         interface Visitor {
             /** @param same it is applied to the same value */

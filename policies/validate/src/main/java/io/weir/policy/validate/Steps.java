@@ -49,13 +49,13 @@ final class Steps extends ExecutionContext {
     }
 
     /** Runs {@code validation} and returns whether it finished within the budget. */
-    boolean take(Runnable validation) {
+    boolean run(Runnable validation) {
         Steps outer = ON_THREAD.get();
         ON_THREAD.set(this);
         try {
             validation.run();
             return true;
-        } catch (Enough e) {
+        } catch (ErrorLimitReached e) {
             return true;
         } catch (TooCostly | StackOverflowError e) {
             return false;
@@ -123,15 +123,15 @@ final class Steps extends ExecutionContext {
         }
         super.addError(error);
         if (!within && found.size() >= mostErrors) {
-            throw new Enough();
+            throw new ErrorLimitReached();
         }
     }
 
     /** Aborts at the error limit. An Error, because the library logs every exception that passes through it. */
-    private static final class Enough extends java.lang.Error {
+    private static final class ErrorLimitReached extends java.lang.Error {
         private static final long serialVersionUID = 1L;
 
-        Enough() {
+        ErrorLimitReached() {
             super("enough errors", null, false, false);
         }
     }
