@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
 import io.weir.node.testkit.Logged;
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.protocol.http.Problem.Fault;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -31,7 +31,7 @@ final class BodySchemaTest {
 
     private static BodySchema schema(String text) throws SchemaException {
         JsonNode tree = json(text);
-        Faults faults = new Faults();
+        ContractErrors faults = new ContractErrors();
         SchemaReview review = new SchemaReview(tree, faults);
         review.schema("");
         review.end();

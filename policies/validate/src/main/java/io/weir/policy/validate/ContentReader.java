@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.JsonFilter.JsonCheck;
 import io.weir.policy.validate.Parameter.TextValue;
 import io.weir.protocol.http.Problem;

@@ -1,6 +1,6 @@
 package io.weir.policy.validate;
 
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.Parameter.ParameterReader;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.PercentEncoding;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.policy.validate.ContentReader.BodyContent;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.ContractPaths.OpenApiPath;
-import io.weir.policy.validate.Faults.SchemaException;
 import io.weir.policy.validate.Parameter.ParameterReader;
 import io.weir.protocol.http.Method;
 import java.util.ArrayList;
@@ -34,9 +34,9 @@ final class ContractReader {
     private final Validation.OpenApi terms;
     private final JsonLimits limits;
     private final List<Draft> drafts = new ArrayList<>();
-    private final Faults faults;
+    private final ContractErrors faults;
 
-    private ContractReader(ContractTree tree, Validation.OpenApi terms, JsonLimits limits, Faults faults) {
+    private ContractReader(ContractTree tree, Validation.OpenApi terms, JsonLimits limits, ContractErrors faults) {
         this.tree = tree;
         this.terms = terms;
         this.limits = limits;
@@ -51,7 +51,7 @@ final class ContractReader {
      * @param document modified: its references are rewritten
      * @throws SchemaException with all errors
      */
-    static ContractPaths read(ObjectNode document, Validation.OpenApi terms, JsonLimits limits, Faults faults)
+    static ContractPaths read(ObjectNode document, Validation.OpenApi terms, JsonLimits limits, ContractErrors faults)
             throws SchemaException {
         ContractReader reader = new ContractReader(ContractTree.of(document), terms, limits, faults);
         String base = terms.basePath().isPresent() ? terms.basePath().get() : ServerPath.of(document);

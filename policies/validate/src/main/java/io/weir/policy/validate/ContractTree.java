@@ -3,7 +3,7 @@ package io.weir.policy.validate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.SchemaReview.Subschemas;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ final class ContractTree {
     }
 
     /** Makes schemas ready to be compiled. */
-    void review(List<String> schemas, Faults faults) throws SchemaException {
+    void review(List<String> schemas, ContractErrors faults) throws SchemaException {
         if (older) {
             OpenApi30Schemas translation = new OpenApi30Schemas(root, faults);
             for (String pointer : schemas) {
@@ -146,11 +146,11 @@ final class ContractTree {
                 "deprecated");
 
         private final ObjectNode root;
-        private final Faults faults;
+        private final ContractErrors faults;
         private final Set<String> seen = new HashSet<>();
         private final Deque<String> waiting = new ArrayDeque<>();
 
-        OpenApi30Schemas(ObjectNode root, Faults faults) {
+        OpenApi30Schemas(ObjectNode root, ContractErrors faults) {
             this.root = root;
             this.faults = faults;
         }

@@ -8,7 +8,7 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.weir.policy.validate.BodySchema.SchemaFaults;
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.SchemaCompiler.SafePattern;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,14 +37,14 @@ final class SchemaReview {
     private static final int MAX_SCHEMAS = 20_000;
 
     private final JsonNode document;
-    private final Faults faults;
+    private final ContractErrors faults;
     private final Map<String, String> anchors = new HashMap<>();
     private final Set<String> seen = new HashSet<>();
     private final Deque<String> waiting = new ArrayDeque<>();
     private final SchemaLoops loops = new SchemaLoops();
 
     /** @param document its schemas are changed: references are rewritten, {@code $id} and {@code $schema} are removed */
-    SchemaReview(JsonNode document, Faults faults) throws SchemaException {
+    SchemaReview(JsonNode document, ContractErrors faults) throws SchemaException {
         this.document = document;
         this.faults = faults;
         findAnchors(document, "");

@@ -9,7 +9,7 @@ import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.support.ContractSource;
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.JsonFilter.JsonCheck;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class ValidationFilters {
                 found instanceof Validation.OpenApi openApi ? openApi.source() : ((Validation.Schema) found).source();
         ContractSource read = ContractSource.read(policy.name(), source, files);
         try {
-            return compile(policy, found, read, new Faults()).filter(checks);
+            return compile(policy, found, read, new ContractErrors()).filter(checks);
         } catch (SchemaException e) {
             throw read.refused(String.valueOf(e.getMessage()));
         }
@@ -44,7 +44,8 @@ public final class ValidationFilters {
     }
 
     /** @throws SchemaException with all errors */
-    static Compiled compile(Validation policy, Validation.Contract contract, ContractSource source, Faults faults)
+    static Compiled compile(
+            Validation policy, Validation.Contract contract, ContractSource source, ContractErrors faults)
             throws SchemaException {
         try {
             if (contract instanceof Validation.OpenApi openApi) {
@@ -92,7 +93,7 @@ public final class ValidationFilters {
                 warnings.add(file.reference() + ": does not exist, so it was not checked; each node needs it");
                 return;
             }
-            Faults faults = new Faults();
+            ContractErrors faults = new ContractErrors();
             try {
                 ContractSource read = ContractSource.read(policy.name(), source, files);
                 try {

@@ -10,7 +10,7 @@ import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ final class ContractReaderTest {
                 tree,
                 new Validation.OpenApi(new JsonSource.Inline("{}"), basePath, List.of(), false),
                 JsonLimits.DEFAULT,
-                new Faults());
+                new ContractErrors());
     }
 
     /** Of one operation. */
@@ -202,7 +202,7 @@ final class ContractReaderTest {
                   schemas:
                     A: { type: object, properties: { p: { type: string, pattern: "(?=x)" }, q: { const: 1 }, r: { type: string, nullable: true, enum: [a] } } }
                 """;
-        Faults faults = new Faults();
+        ContractErrors faults = new ContractErrors();
         ObjectNode tree = (ObjectNode) Objects.requireNonNull(JsonText.read(
                         ContractText.json(yaml, "api.yaml").getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true)
                 .tree());

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.json.JsonText;
-import io.weir.policy.validate.Faults.SchemaException;
+import io.weir.policy.validate.ContractErrors.SchemaException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Random;
@@ -177,7 +177,7 @@ final class SchemaFuzzTest {
                 continue;
             }
             try {
-                Faults faults = new Faults();
+                ContractErrors faults = new ContractErrors();
                 SchemaReview review = new SchemaReview(tree, faults);
                 review.schema("");
                 review.end();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Collects all errors and warnings of a contract, so that they can be fixed at once. */
-final class Faults {
+final class ContractErrors {
     private static final int MAX = 100;
 
     private final Set<String> found = new LinkedHashSet<>();
