@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.node.testkit.Logged;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.protocol.http.Problem.Fault;
@@ -26,7 +26,9 @@ final class BodySchemaTest {
     private static JsonNode json(String text) {
         JsonLimits wide = new JsonLimits(200, 1_000_000, 1_000_000, 10_000_000, 1_000, false);
         return Objects.requireNonNull(
-                JsonText.read(text.getBytes(StandardCharsets.UTF_8), wide, true).tree(), text);
+                BoundedJsonParser.read(text.getBytes(StandardCharsets.UTF_8), wide, true)
+                        .tree(),
+                text);
     }
 
     private static BodySchema schema(String text) throws SchemaException {

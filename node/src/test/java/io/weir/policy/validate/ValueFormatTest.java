@@ -3,8 +3,8 @@ package io.weir.policy.validate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What {@code format} asks for, where a policy takes it for a rule. */
 final class ValueFormatTest {
     private static ObjectNode json(String text) {
-        return (ObjectNode)
-                Objects.requireNonNull(JsonText.read(text.getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true)
+        return (ObjectNode) Objects.requireNonNull(
+                BoundedJsonParser.read(text.getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true)
                         .tree());
     }
 

@@ -5,8 +5,8 @@ import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.JsonBody;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonEncoding;
-import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;
 import io.weir.config.model.BodyFormat;
 import io.weir.policy.api.BoundedWork;
@@ -163,7 +163,7 @@ final class AdaptFilter implements Filter {
         if (text == null) {
             return new Adapted(asked.message(null), null, BAD_ENCODING);
         }
-        JsonText.Result read = JsonText.read(text, AdaptedVersion.LIMITS, true);
+        BoundedJsonParser.Result read = BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
         JsonNode tree = read.tree();
         return tree == null ? new Adapted(asked.message(null), null, read.refused()) : adapted(asked.message(tree));
     }

@@ -5,8 +5,8 @@ import io.weir.config.adapt.AdaptationChain.AdaptationException;
 import io.weir.config.adapt.AdaptedMessage;
 import io.weir.config.adapt.AdaptedMessage.VersionOperation;
 import io.weir.config.adapt.JsonBody;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonEncoding;
-import io.weir.config.json.JsonText;
 import io.weir.config.model.Api;
 import io.weir.node.filter.rewrite.ResponseHeaders;
 import io.weir.policy.api.AnswerTranslation;
@@ -205,7 +205,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         if (text == null) {
             return to -> bad("The body is not in its declared encoding", to);
         }
-        JsonText.Result read = JsonText.read(text, AdaptedVersion.LIMITS, true);
+        BoundedJsonParser.Result read = BoundedJsonParser.read(text, AdaptedVersion.LIMITS, true);
         JsonNode tree = read.tree();
         if (tree == null) {
             Problem refused = read.refused();

@@ -3,8 +3,8 @@ package io.weir.policy.graphql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
@@ -143,7 +143,7 @@ public final class GraphqlFilter implements Filter {
     }
 
     private List<GraphqlRequest> requests(byte[] body) throws GraphqlRejection {
-        JsonText.Result read = JsonText.read(body, json, true);
+        BoundedJsonParser.Result read = BoundedJsonParser.read(body, json, true);
         JsonNode root = read.tree();
         if (root instanceof ObjectNode object) {
             return List.of(GraphqlRequest.of(new GraphqlRequest.Body(object)));
@@ -252,7 +252,7 @@ public final class GraphqlFilter implements Filter {
             if (text == null) {
                 return null;
             }
-            JsonNode tree = JsonText.read(text.getBytes(StandardCharsets.UTF_8), limits, true)
+            JsonNode tree = BoundedJsonParser.read(text.getBytes(StandardCharsets.UTF_8), limits, true)
                     .tree();
             if (tree == null) {
                 throw GraphqlRejection.request("The parameter " + name + " is not valid JSON");

@@ -2,8 +2,8 @@ package io.weir.policy.grpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.config.model.Route.Rewrite;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
@@ -247,7 +247,7 @@ public final class TranscodeFilter implements Filter {
             if (body.length > 0 && found.value().takesRaw()) {
                 read = new CallReader.Raw(contentType, body);
             } else if (body.length > 0) {
-                JsonText.Result json = JsonText.read(body, limits, true);
+                BoundedJsonParser.Result json = BoundedJsonParser.read(body, limits, true);
                 JsonNode tree = json.tree();
                 if (tree == null) {
                     return new Result(null, json.refused());

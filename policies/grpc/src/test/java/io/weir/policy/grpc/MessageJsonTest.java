@@ -12,8 +12,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ final class MessageJsonTest {
     }
 
     static JsonNode tree(String json) {
-        JsonText.Result result = JsonText.read(
+        BoundedJsonParser.Result result = BoundedJsonParser.read(
                 json.getBytes(StandardCharsets.UTF_8),
                 new JsonLimits(100, 10_000, 10_000, 100_000, 1_000, false),
                 true);

@@ -3,7 +3,7 @@ package io.weir.policy.validate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
-import io.weir.config.json.JsonText.JsonLevel;
+import io.weir.config.json.BoundedJsonParser.JsonLevel;
 import io.weir.protocol.http.Problem.Fault;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.weir.policy.validate;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
@@ -63,7 +63,7 @@ final class JsonFilter implements Filter {
         @Override
         public @Nullable Problem check(byte[] body, long mostSteps) {
             BodySchema wanted = schema;
-            JsonText.Result read = JsonText.read(body, limits, wanted != null);
+            BoundedJsonParser.Result read = BoundedJsonParser.read(body, limits, wanted != null);
             JsonNode tree = read.tree();
             if (wanted == null || tree == null) {
                 return read.refused();

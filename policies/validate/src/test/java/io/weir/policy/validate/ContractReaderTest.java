@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
@@ -29,7 +29,7 @@ final class ContractReaderTest {
     private static ContractPaths read(String yaml, Optional<String> basePath) throws Exception {
         byte[] json = ContractText.json("--- " + yaml, "api.yaml").getBytes(StandardCharsets.UTF_8);
         ObjectNode tree = (ObjectNode) Objects.requireNonNull(
-                JsonText.read(json, JsonLimits.DEFAULT, true).tree());
+                BoundedJsonParser.read(json, JsonLimits.DEFAULT, true).tree());
         return ContractReader.read(
                 tree,
                 new Validation.OpenApi(new JsonSource.Inline("{}"), basePath, List.of(), false),
@@ -203,7 +203,7 @@ final class ContractReaderTest {
                     A: { type: object, properties: { p: { type: string, pattern: "(?=x)" }, q: { const: 1 }, r: { type: string, nullable: true, enum: [a] } } }
                 """;
         ContractErrors faults = new ContractErrors();
-        ObjectNode tree = (ObjectNode) Objects.requireNonNull(JsonText.read(
+        ObjectNode tree = (ObjectNode) Objects.requireNonNull(BoundedJsonParser.read(
                         ContractText.json(yaml, "api.yaml").getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true)
                 .tree());
         Validation.OpenApi terms =

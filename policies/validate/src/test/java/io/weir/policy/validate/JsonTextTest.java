@@ -3,8 +3,8 @@ package io.weir.policy.validate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.policy.validate.OwnKeywords.JsonOrder;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +65,8 @@ final class JsonTextTest {
             """)
     void whatIsReadOfATextAndWhatIsNot(String text, String problem, String pointer, String reason) {
         for (boolean tree : new boolean[] {true, false}) {
-            JsonText.Result result = JsonText.read(text.getBytes(StandardCharsets.UTF_8), SMALL, tree);
+            BoundedJsonParser.Result result =
+                    BoundedJsonParser.read(text.getBytes(StandardCharsets.UTF_8), SMALL, tree);
             Problem refused = result.refused();
             assertThat(refused == null ? null : refused.type()).as(reason).isEqualTo(problem);
             assertThat(
@@ -105,13 +106,13 @@ final class JsonTextTest {
     }
 
     private static Problem refused(byte[] text, JsonLimits limits) {
-        return Objects.requireNonNull(JsonText.read(text, limits, true).refused(), "it was taken");
+        return Objects.requireNonNull(BoundedJsonParser.read(text, limits, true).refused(), "it was taken");
     }
 
     @Test
     void aNameMayBeThereTwiceWhereThatIsAllowed() {
         JsonLimits lenient = new JsonLimits(3, 3, 3, 5, 4, true);
-        assertThat(JsonText.read("{\"a\":1,\"a\":2}".getBytes(StandardCharsets.UTF_8), lenient, true))
+        assertThat(BoundedJsonParser.read("{\"a\":1,\"a\":2}".getBytes(StandardCharsets.UTF_8), lenient, true))
                 .satisfies(result -> assertThat(String.valueOf(result.tree())).isEqualTo("{\"a\":2}"));
     }
 
@@ -122,7 +123,8 @@ final class JsonTextTest {
         ObjectMapper mapper = new ObjectMapper();
         for (int run = 0; run < 2_000; run++) {
             String text = RandomJson.text(random);
-            JsonText.Result result = JsonText.read(text.getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true);
+            BoundedJsonParser.Result result =
+                    BoundedJsonParser.read(text.getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true);
             assertThat(result.refused()).as("seed %d: %s", seed, text).isNull();
             assertThat(JsonOrder.INSTANCE.compare(Objects.requireNonNull(result.tree()), mapper.readTree(text)))
                     .as("seed %d: %s", seed, text)
@@ -139,7 +141,7 @@ final class JsonTextTest {
                 .enable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         for (int run = 0; run < 5_000; run++) {
             byte[] text = RandomJson.broken(random);
-            Problem refused = JsonText.read(text, JsonLimits.DEFAULT, random.nextBoolean())
+            Problem refused = BoundedJsonParser.read(text, JsonLimits.DEFAULT, random.nextBoolean())
                     .refused();
             if (refused == null) {
                 org.assertj.core.api.Assertions.assertThatCode(() -> mapper.readTree(text))

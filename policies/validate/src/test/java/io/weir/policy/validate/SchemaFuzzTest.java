@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -171,7 +171,7 @@ final class SchemaFuzzTest {
             out.setLength(0);
             schema(4);
             String text = out.toString();
-            JsonNode tree = JsonText.read(text.getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true)
+            JsonNode tree = BoundedJsonParser.read(text.getBytes(StandardCharsets.UTF_8), JsonLimits.DEFAULT, true)
                     .tree();
             if (tree == null) {
                 continue;
@@ -187,7 +187,7 @@ final class SchemaFuzzTest {
                 for (int i = 0; i < 3; i++) {
                     byte[] body = RandomJson.text(random).getBytes(StandardCharsets.UTF_8);
                     schema.check(
-                            Objects.requireNonNull(JsonText.read(body, JsonLimits.DEFAULT, true)
+                            Objects.requireNonNull(BoundedJsonParser.read(body, JsonLimits.DEFAULT, true)
                                     .tree()),
                             100_000);
                 }

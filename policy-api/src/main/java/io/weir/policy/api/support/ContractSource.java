@@ -2,8 +2,8 @@ package io.weir.policy.api.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.config.json.JsonText;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
 import io.weir.policy.api.DocumentFiles;
@@ -47,8 +47,8 @@ public record ContractSource(String label, ObjectNode tree) {
     }
 
     private static ObjectNode tree(String json) {
-        JsonNode tree =
-                JsonText.read(json.getBytes(StandardCharsets.UTF_8), ANY, true).tree();
+        JsonNode tree = BoundedJsonParser.read(json.getBytes(StandardCharsets.UTF_8), ANY, true)
+                .tree();
         if (tree instanceof ObjectNode object) {
             return object;
         }

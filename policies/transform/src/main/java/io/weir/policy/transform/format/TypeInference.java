@@ -3,7 +3,7 @@ package io.weir.policy.transform.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.weir.config.json.JsonText.JsonNumber;
+import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.weir.config.json.JsonText.JsonNumber;
+import io.weir.config.json.BoundedJsonParser.JsonNumber;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Parses JSON (RFC 8259) within limits in one pass, building a tree only on request. Strict, so that backends cannot
  * read it differently: valid UTF-8 only, no BOM, no trailing data, no duplicate names. Single use.
  */
-public final class JsonText {
+public final class BoundedJsonParser {
     public static final Problem NOT_JSON = Problem.of(400, "malformed-json", "Invalid JSON");
 
     public static final Problem LIMITS = Problem.of(400, "json-limits", "The JSON body exceeds the limits");
@@ -53,7 +53,7 @@ public final class JsonText {
     private @Nullable JsonNode root;
     private @Nullable Problem refused;
 
-    private JsonText(JsonLimits limits, boolean wanted) {
+    private BoundedJsonParser(JsonLimits limits, boolean wanted) {
         this.limits = limits;
         this.wanted = wanted;
     }
@@ -66,7 +66,7 @@ public final class JsonText {
         if (!isPlainUtf8(text)) {
             return new Result(null, NOT_JSON.withDetail("The body is not UTF-8 without a byte order mark"));
         }
-        JsonText reading = new JsonText(limits, tree);
+        BoundedJsonParser reading = new BoundedJsonParser(limits, tree);
         try (JsonParser parser = FACTORY.createParser(text)) {
             reading.read(parser);
         } catch (JsonProcessingException e) {
