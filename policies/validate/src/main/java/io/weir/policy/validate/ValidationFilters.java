@@ -10,7 +10,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.support.ContractSource;
 import io.weir.policy.validate.ContractErrors.SchemaException;
-import io.weir.policy.validate.JsonFilter.JsonCheck;
+import io.weir.policy.validate.JsonValidationFilter.JsonCheck;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class ValidationFilters {
         BodyCheckRunner checks = new BodyCheckRunner(workers, policy.bodyBytes());
         Optional<Validation.Contract> contract = policy.contract();
         if (contract.isEmpty()) {
-            return new JsonFilter(new JsonCheck(policy.json(), null), checks, false);
+            return new JsonValidationFilter(new JsonCheck(policy.json(), null), checks, false);
         }
         Validation.Contract found = contract.get();
         JsonSource source =
@@ -58,7 +58,7 @@ public final class ValidationFilters {
             review.end();
             faults.end();
             BodySchema root = SchemaCompiler.of(source.tree(), schema.formats()).root();
-            return checks -> new JsonFilter(new JsonCheck(policy.json(), root), checks, schema.required());
+            return checks -> new JsonValidationFilter(new JsonCheck(policy.json(), root), checks, schema.required());
         } catch (com.networknt.schema.SchemaException e) {
             throw new SchemaException("", "cannot be compiled: " + e.getMessage());
         }

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Validates JSON bodies against limits or a schema. */
-final class JsonFilter implements Filter {
+final class JsonValidationFilter implements Filter {
     private static final int USUAL_WITH_BODY = Method.POST.bit() | Method.PUT.bit() | Method.PATCH.bit();
 
     private final BodyCheck check;
@@ -24,7 +24,7 @@ final class JsonFilter implements Filter {
     private final boolean required;
 
     /** @param required POST, PUT and PATCH need a body */
-    JsonFilter(BodyCheck check, BodyCheckRunner checks, boolean required) {
+    JsonValidationFilter(BodyCheck check, BodyCheckRunner checks, boolean required) {
         this.check = check;
         this.checks = checks;
         this.required = required;
