@@ -33,7 +33,7 @@ final class SchemaCompiler {
 
     private static final Dialect DIALECT = dialect().build();
     private static final Dialect WITH_FORMATS =
-            dialect().formatKeywordFactory(OwnKeywords.FormatRule::new).build();
+            dialect().formatKeywordFactory(SafeKeywords.FormatRule::new).build();
 
     private final Schema document;
 
@@ -41,9 +41,9 @@ final class SchemaCompiler {
     private static Dialect.Builder dialect() {
         return Dialect.builder(Dialects.getDraft202012())
                 .keywords(List.of(
-                        OwnKeywords.uniqueItems(),
-                        OwnKeywords.oneOf(KeywordType.CONST),
-                        OwnKeywords.oneOf(KeywordType.ENUM)))
+                        SafeKeywords.uniqueItems(),
+                        SafeKeywords.oneOf(KeywordType.CONST),
+                        SafeKeywords.oneOf(KeywordType.ENUM)))
                 .unknownKeywordFactory((keyword, context) -> null);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
-import io.weir.policy.validate.OwnKeywords.JsonOrder;
+import io.weir.policy.validate.SafeKeywords.JsonOrder;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -37,8 +37,8 @@ import java.util.function.Predicate;
  * clients can make collide, and treat nested 1 and 1.0 as different. Also replaces {@code format} with {@link
  * ValueFormat}, to avoid the JDK's backtracking regular expressions.
  */
-final class OwnKeywords {
-    private OwnKeywords() {}
+final class SafeKeywords {
+    private SafeKeywords() {}
 
     /** The library accepts {@code format} only from a subclass of its own keyword. */
     static final class FormatRule extends FormatKeyword {
