@@ -9,7 +9,7 @@ import io.weir.config.json.JsonLimits;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.JsonValidationFilter.JsonCheck;
-import io.weir.policy.validate.Parameter.TextValue;
+import io.weir.policy.validate.OpenApiParameter.TextValue;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.value.MediaType;
 import io.weir.protocol.http.value.PercentEncoding;

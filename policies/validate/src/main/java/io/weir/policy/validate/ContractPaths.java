@@ -1,7 +1,7 @@
 package io.weir.policy.validate;
 
 import io.weir.policy.validate.ContractErrors.SchemaException;
-import io.weir.policy.validate.Parameter.ParameterReader;
+import io.weir.policy.validate.OpenApiParameter.ParameterReader;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.PercentEncoding;
 import java.util.ArrayList;
@@ -177,7 +177,7 @@ final class ContractPaths {
                 throws SchemaException {
             Set<String> described = new HashSet<>();
             for (ParameterReader.Draft parameter : parameters) {
-                if (parameter.in() == Parameter.In.PATH) {
+                if (parameter.in() == OpenApiParameter.In.PATH) {
                     described.add(parameter.name());
                 }
             }

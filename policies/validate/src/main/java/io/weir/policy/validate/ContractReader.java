@@ -6,7 +6,7 @@ import io.weir.config.json.JsonLimits;
 import io.weir.policy.validate.ContentReader.BodyContent;
 import io.weir.policy.validate.ContractErrors.SchemaException;
 import io.weir.policy.validate.ContractPaths.OpenApiPath;
-import io.weir.policy.validate.Parameter.ParameterReader;
+import io.weir.policy.validate.OpenApiParameter.ParameterReader;
 import io.weir.protocol.http.Method;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -127,7 +127,7 @@ final class ContractReader {
         SchemaCompiler compiler = SchemaCompiler.of(tree.root(), terms.formats());
         ContractPaths.Builder paths = new ContractPaths.Builder(base);
         for (Draft draft : drafts) {
-            List<Parameter> parameters = new ArrayList<>();
+            List<OpenApiParameter> parameters = new ArrayList<>();
             for (ParameterReader.Draft parameter : draft.parameters()) {
                 faults.attempt(() -> parameters.add(parameter.compile(tree.root(), compiler)));
             }
@@ -141,7 +141,7 @@ final class ContractReader {
     }
 
     /** The parameters and body of an operation. */
-    record Operation(List<Parameter> parameters, BodyContent content) {}
+    record Operation(List<OpenApiParameter> parameters, BodyContent content) {}
 
     /** By method. */
     static EnumMap<Method, Operation> none() {

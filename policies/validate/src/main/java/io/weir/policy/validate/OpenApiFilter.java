@@ -51,7 +51,7 @@ final class OpenApiFilter implements Filter {
 
     private static List<Fault> parameters(ContractReader.Operation operation, RequestValues values) {
         List<Fault> faults = new ArrayList<>();
-        for (Parameter parameter : operation.parameters()) {
+        for (OpenApiParameter parameter : operation.parameters()) {
             List<String> texts = values.of(parameter);
             faults.addAll(
                     texts == null ? List.of(parameter.fault("", "is not correctly encoded")) : parameter.check(texts));
@@ -99,7 +99,7 @@ final class OpenApiFilter implements Filter {
 
         /** Empty if absent; null for invalid percent-encoding or UTF-8. */
         @Nullable
-        List<String> of(Parameter parameter) {
+        List<String> of(OpenApiParameter parameter) {
             return switch (parameter.in()) {
                 case PATH -> decoded(raw(match.template().value(match.segments(), parameter.name())), parameter, false);
                 case QUERY -> decoded(query(parameter.name()), parameter, true);
@@ -119,7 +119,7 @@ final class OpenApiFilter implements Filter {
         }
 
         /** Encoded commas do not separate items. */
-        private static @Nullable List<String> decoded(List<String> raw, Parameter parameter, boolean plus) {
+        private static @Nullable List<String> decoded(List<String> raw, OpenApiParameter parameter, boolean plus) {
             List<String> decoded = new ArrayList<>(raw.size());
             boolean apart = parameter.array() && !parameter.exploded();
             if (apart && raw.size() > 1) {
@@ -137,7 +137,7 @@ final class OpenApiFilter implements Filter {
             return decoded;
         }
 
-        private List<String> fields(Parameter parameter) {
+        private List<String> fields(OpenApiParameter parameter) {
             FieldName name = FieldName.of(parameter.name());
             List<String> values = new ArrayList<>();
             for (int i = head.indexOf(name, 0); i >= 0; i = head.indexOf(name, i + 1)) {

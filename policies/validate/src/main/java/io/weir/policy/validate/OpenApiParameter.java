@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param types the allowed types; for an array, of its {@code items}
  * @param array whether the schema allows an array
  */
-record Parameter(
+record OpenApiParameter(
         In in,
         String name,
         boolean required,
@@ -93,13 +93,18 @@ record Parameter(
 
         /** A parameter before its schema is compiled. */
         record Draft(
-                Parameter.In in, String name, boolean required, boolean exploded, boolean mayBeEmpty, String schema) {
+                OpenApiParameter.In in,
+                String name,
+                boolean required,
+                boolean exploded,
+                boolean mayBeEmpty,
+                String schema) {
             /** Identifies the parameter. */
             String key() {
-                return in + ":" + (in == Parameter.In.HEADER ? name.toLowerCase(Locale.ROOT) : name);
+                return in + ":" + (in == OpenApiParameter.In.HEADER ? name.toLowerCase(Locale.ROOT) : name);
             }
 
-            Parameter compile(JsonNode document, SchemaCompiler compiler) throws SchemaException {
+            OpenApiParameter compile(JsonNode document, SchemaCompiler compiler) throws SchemaException {
                 SchemaTypes types = new SchemaTypes(document);
                 Set<String> own = types.of(schema);
                 boolean array = own.contains("array");
@@ -111,10 +116,11 @@ record Parameter(
                             "has the types " + own + (array ? " of " + plain : "")
                                     + ", which are not supported for parameters");
                 }
-                if (array && in == Parameter.In.COOKIE && exploded) {
+                if (array && in == OpenApiParameter.In.COOKIE && exploded) {
                     throw new SchemaException(schema, "is an array in a cookie, which needs explode: false");
                 }
-                return new Parameter(in, name, required, exploded, mayBeEmpty, plain, array, compiler.at(schema));
+                return new OpenApiParameter(
+                        in, name, required, exploded, mayBeEmpty, plain, array, compiler.at(schema));
             }
         }
 
@@ -122,24 +128,24 @@ record Parameter(
         static Optional<Draft> read(ContractTree.Place place) throws SchemaException {
             ObjectNode node = place.node();
             String name = node.path("name").asText();
-            Parameter.In in = in(node.path("in").asText(), Pointers.child(place.pointer(), "in"));
+            OpenApiParameter.In in = in(node.path("in").asText(), Pointers.child(place.pointer(), "in"));
             if (name.isEmpty()) {
                 throw new SchemaException(place.pointer(), "has no name");
             }
-            if (in == Parameter.In.HEADER && IGNORED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+            if (in == OpenApiParameter.In.HEADER && IGNORED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
                 return Optional.empty();
             }
             if (!node.path("schema").isContainerNode() && !node.path("schema").isBoolean()) {
                 throw new SchemaException(place.pointer(), "has no schema; content in its place is not supported");
             }
-            boolean form = in == Parameter.In.QUERY || in == Parameter.In.COOKIE;
+            boolean form = in == OpenApiParameter.In.QUERY || in == OpenApiParameter.In.COOKIE;
             String usual = form ? "form" : "simple";
             if (!node.path("style").asText(usual).equals(usual)) {
                 throw new SchemaException(
                         Pointers.child(place.pointer(), "style"), "is not supported; use " + usual + " here");
             }
             boolean required = node.path("required").asBoolean();
-            if (in == Parameter.In.PATH && !required) {
+            if (in == OpenApiParameter.In.PATH && !required) {
                 throw new SchemaException(place.pointer(), "is in the path, but not required: true");
             }
             return Optional.of(new Draft(
@@ -147,16 +153,17 @@ record Parameter(
                     name,
                     required,
                     form && node.path("explode").asBoolean(true),
-                    in == Parameter.In.QUERY && node.path("allowEmptyValue").asBoolean(),
+                    in == OpenApiParameter.In.QUERY
+                            && node.path("allowEmptyValue").asBoolean(),
                     Pointers.child(place.pointer(), "schema")));
         }
 
-        private static Parameter.In in(String text, String pointer) throws SchemaException {
+        private static OpenApiParameter.In in(String text, String pointer) throws SchemaException {
             return switch (text) {
-                case "path" -> Parameter.In.PATH;
-                case "query" -> Parameter.In.QUERY;
-                case "header" -> Parameter.In.HEADER;
-                case "cookie" -> Parameter.In.COOKIE;
+                case "path" -> OpenApiParameter.In.PATH;
+                case "query" -> OpenApiParameter.In.QUERY;
+                case "header" -> OpenApiParameter.In.HEADER;
+                case "cookie" -> OpenApiParameter.In.COOKIE;
                 default -> throw new SchemaException(pointer, "is not path, query, header or cookie");
             };
         }
