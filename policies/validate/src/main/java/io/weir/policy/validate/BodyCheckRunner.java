@@ -46,7 +46,7 @@ final class BodyCheckRunner {
         }
         if (body.length <= SMALL) {
             Problem problem = check.check(body, LOOP_STEPS);
-            if (!Refusals.TOO_COSTLY.equals(problem)) {
+            if (!ValidationProblems.TOO_COSTLY.equals(problem)) {
                 return conclude(exchange, problem);
             }
         }
@@ -54,7 +54,7 @@ final class BodyCheckRunner {
             Problem problem = check.check(body, WORKER_STEPS + STEPS_PER_BYTE * body.length);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, problem)));
         });
-        return taken ? Filter.Outcome.WAIT : conclude(exchange, Refusals.OVERLOADED);
+        return taken ? Filter.Outcome.WAIT : conclude(exchange, ValidationProblems.OVERLOADED);
     }
 
     private static Filter.Outcome conclude(FilterContext exchange, @Nullable Problem problem) {
@@ -69,7 +69,7 @@ final class BodyCheckRunner {
     @FunctionalInterface
     interface BodyCheck {
         /**
-         * Returns null if valid, and {@link Refusals#TOO_COSTLY} if the step budget runs out.
+         * Returns null if valid, and {@link ValidationProblems#TOO_COSTLY} if the step budget runs out.
          *
          * @param mostSteps see {@link Steps}
          */

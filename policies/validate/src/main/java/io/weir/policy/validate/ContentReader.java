@@ -200,9 +200,10 @@ final class ContentReader {
      */
     private record FormCheck(Map<String, Member> members, BodySchema schema, JsonLimits limits) implements BodyCheck {
         private static final Member TEXT = new Member(false, Set.of("string"));
-        private static final Problem BROKEN = Refusals.BAD_BODY.withDetail("The form is not correctly encoded");
-        private static final Problem JSON = Refusals.BAD_BODY.withDetail(JsonEncoding.SENT_AS_FORM);
-        private static final Problem TOO_LARGE = Refusals.BAD_BODY.withDetail("The form exceeds the limits");
+        private static final Problem BROKEN =
+                ValidationProblems.BAD_BODY.withDetail("The form is not correctly encoded");
+        private static final Problem JSON = ValidationProblems.BAD_BODY.withDetail(JsonEncoding.SENT_AS_FORM);
+        private static final Problem TOO_LARGE = ValidationProblems.BAD_BODY.withDetail("The form exceeds the limits");
 
         /**
          * A form field.

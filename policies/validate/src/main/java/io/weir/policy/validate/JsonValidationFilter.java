@@ -35,16 +35,16 @@ final class JsonValidationFilter implements Filter {
         RequestHead head = exchange.head();
         if (exchange.body().length() == 0) {
             boolean needed = required && (head.method().bit() & USUAL_WITH_BODY) != 0;
-            return needed ? deny(exchange, Refusals.NO_BODY) : Outcome.CONTINUE;
+            return needed ? deny(exchange, ValidationProblems.NO_BODY) : Outcome.CONTINUE;
         }
         if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
-            return deny(exchange, Refusals.ENCODED);
+            return deny(exchange, ValidationProblems.ENCODED);
         }
         MediaType type = MediaType.of(head);
         if (type == null || !type.isJson()) {
             exchange.response().addHeader("Accept", "application/json");
-            return deny(exchange, Refusals.WRONG_TYPE);
+            return deny(exchange, ValidationProblems.WRONG_TYPE);
         }
         return checks.check(exchange, check);
     }
@@ -75,9 +75,9 @@ final class JsonValidationFilter implements Filter {
         static @Nullable Problem validate(JsonNode tree, BodySchema schema, long mostSteps) {
             List<Fault> faults = schema.check(tree, mostSteps);
             if (faults == null) {
-                return Refusals.TOO_COSTLY;
+                return ValidationProblems.TOO_COSTLY;
             }
-            return faults.isEmpty() ? null : Refusals.BAD_BODY.withErrors(faults);
+            return faults.isEmpty() ? null : ValidationProblems.BAD_BODY.withErrors(faults);
         }
     }
 }

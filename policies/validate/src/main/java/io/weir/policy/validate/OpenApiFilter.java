@@ -35,16 +35,16 @@ final class OpenApiFilter implements Filter {
         RequestHead head = exchange.head();
         ContractPaths.Match match = paths.find(head.text(head.pathStart(), head.pathEnd()));
         if (match == null) {
-            return deny(exchange, Refusals.NO_PATH);
+            return deny(exchange, ValidationProblems.NO_PATH);
         }
         ContractReader.Operation operation = match.operation(head.method());
         if (operation == null) {
             exchange.response().addHeader("Allow", match.allow());
-            return deny(exchange, Refusals.NO_METHOD);
+            return deny(exchange, ValidationProblems.NO_METHOD);
         }
         List<Fault> faults = parameters(operation, new RequestValues(head, match));
         if (!faults.isEmpty()) {
-            return deny(exchange, Refusals.BAD_PARAMETERS.withErrors(faults));
+            return deny(exchange, ValidationProblems.BAD_PARAMETERS.withErrors(faults));
         }
         return body(exchange, operation.content());
     }
@@ -62,20 +62,20 @@ final class OpenApiFilter implements Filter {
     private Outcome body(FilterContext exchange, BodyContent content) {
         RequestHead head = exchange.head();
         if (exchange.body().length() == 0) {
-            return content.required() ? deny(exchange, Refusals.NO_BODY) : Outcome.CONTINUE;
+            return content.required() ? deny(exchange, ValidationProblems.NO_BODY) : Outcome.CONTINUE;
         }
         if (content.kinds().isEmpty()) {
-            return deny(exchange, Refusals.NO_BODY_TAKEN);
+            return deny(exchange, ValidationProblems.NO_BODY_TAKEN);
         }
         if (ContentEncoding.isCoded(exchange)) {
             exchange.response().addHeader("Accept-Encoding", "identity");
-            return deny(exchange, Refusals.ENCODED);
+            return deny(exchange, ValidationProblems.ENCODED);
         }
         MediaType type = MediaType.of(head);
         BodyContent.Kind kind = type == null ? null : content.kind(type);
         if (kind == null || kind.check() != null && type != null && !type.isUtf8()) {
             exchange.response().addHeader("Accept", content.accepted());
-            return deny(exchange, Refusals.WRONG_TYPE);
+            return deny(exchange, ValidationProblems.WRONG_TYPE);
         }
         BodyCheck check = kind.check();
         return check == null ? Outcome.CONTINUE : checks.check(exchange, check);

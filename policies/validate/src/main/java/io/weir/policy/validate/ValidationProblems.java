@@ -3,7 +3,7 @@ package io.weir.policy.validate;
 import io.weir.protocol.http.Problem;
 
 /** Validation problems, each listed in {@code docs/errors.md}. */
-final class Refusals {
+final class ValidationProblems {
     static final Problem NO_BODY = Problem.of(400, "body-missing", "A request body is required");
     static final Problem BAD_PARAMETERS = Problem.of(400, "invalid-parameters", "Invalid parameters");
     static final Problem BAD_BODY = Problem.of(422, "invalid-body", "The body does not match the schema");
@@ -16,5 +16,5 @@ final class Refusals {
     static final Problem NO_METHOD = Problem.of(405, "method-not-allowed", "Method not allowed");
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many bodies are waiting to be checked");
 
-    private Refusals() {}
+    private ValidationProblems() {}
 }
