@@ -34,7 +34,7 @@ final class BodySchemaTest {
     private static BodySchema schema(String text) throws SchemaException {
         JsonNode tree = json(text);
         ContractErrors faults = new ContractErrors();
-        SchemaReview review = new SchemaReview(tree, faults);
+        SchemaChecker review = new SchemaChecker(tree, faults);
         review.schema("");
         review.end();
         faults.end();

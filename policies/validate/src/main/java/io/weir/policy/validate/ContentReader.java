@@ -144,7 +144,7 @@ final class ContentReader {
         return true;
     }
 
-    /** Determines the types of form fields. Runs after {@link SchemaReview}. */
+    /** Determines the types of form fields. Runs after {@link SchemaChecker}. */
     private static final class FormReader {
         private static final Set<String> PLAIN = Set.of("string", "number", "integer", "boolean");
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weir.policy.validate.ContractErrors.SchemaException;
-import io.weir.policy.validate.SchemaReview.Subschemas;
+import io.weir.policy.validate.SchemaChecker.Subschemas;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -95,7 +95,7 @@ final class ContractTree {
                 translation.translate(pointer);
             }
         }
-        SchemaReview review = new SchemaReview(root, faults);
+        SchemaChecker review = new SchemaChecker(root, faults);
         for (String pointer : schemas) {
             review.schema(pointer);
         }

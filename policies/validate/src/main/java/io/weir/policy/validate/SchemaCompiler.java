@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Compiles schemas checked by {@link SchemaReview}. Uses the validator library, but without JDK regular expressions,
+ * Compiles schemas checked by {@link SchemaChecker}. Uses the validator library, but without JDK regular expressions,
  * hash-based equality or remote fetches. Must not run on a loop.
  */
 final class SchemaCompiler {
@@ -52,7 +52,7 @@ final class SchemaCompiler {
     }
 
     /**
-     * @param document a schema or a document with schemas, after {@link SchemaReview}
+     * @param document a schema or a document with schemas, after {@link SchemaChecker}
      * @param formats whether the "format" keyword is enforced
      */
     static SchemaCompiler of(JsonNode document, boolean formats) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Determines the types that a schema declares. Runs after {@link SchemaReview}, so references are acyclic. */
+/** Determines the types that a schema declares. Runs after {@link SchemaChecker}, so references are acyclic. */
 final class SchemaTypes {
     private final JsonNode document;
 

@@ -53,7 +53,7 @@ public final class ValidationFilters {
                 return checks -> new OpenApiFilter(paths, checks);
             }
             Validation.Schema schema = (Validation.Schema) contract;
-            SchemaReview review = new SchemaReview(source.tree(), faults);
+            SchemaChecker review = new SchemaChecker(source.tree(), faults);
             review.schema("");
             review.end();
             faults.end();

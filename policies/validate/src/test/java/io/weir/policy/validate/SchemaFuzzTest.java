@@ -178,7 +178,7 @@ final class SchemaFuzzTest {
             }
             try {
                 ContractErrors faults = new ContractErrors();
-                SchemaReview review = new SchemaReview(tree, faults);
+                SchemaChecker review = new SchemaChecker(tree, faults);
                 review.schema("");
                 review.end();
                 faults.end();

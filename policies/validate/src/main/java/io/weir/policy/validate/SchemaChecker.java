@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * #/a/b}; within a single resource, {@code $dynamicRef} and anchors are equivalent to that. Single use, not
  * thread-safe.
  */
-final class SchemaReview {
+final class SchemaChecker {
     private static final Map<String, String> OUTDATED = Map.of(
             "dependencies", "dependentRequired or dependentSchemas",
             "additionalItems", "items with prefixItems",
@@ -44,7 +44,7 @@ final class SchemaReview {
     private final SchemaLoops loops = new SchemaLoops();
 
     /** @param document its schemas are changed: references are rewritten, {@code $id} and {@code $schema} are removed */
-    SchemaReview(JsonNode document, ContractErrors faults) throws SchemaException {
+    SchemaChecker(JsonNode document, ContractErrors faults) throws SchemaException {
         this.document = document;
         this.faults = faults;
         findAnchors(document, "");
