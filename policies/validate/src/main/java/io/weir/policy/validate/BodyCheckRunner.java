@@ -71,7 +71,7 @@ final class BodyCheckRunner {
         /**
          * Returns null if valid, and {@link ValidationProblems#TOO_COSTLY} if the step budget runs out.
          *
-         * @param mostSteps see {@link Steps}
+         * @param mostSteps see {@link ValidationBudget}
          */
         @Nullable
         Problem check(byte[] body, long mostSteps);

@@ -22,7 +22,7 @@ final class BodySchema {
     /** The validation errors, empty if valid; null if the step budget runs out. */
     @Nullable
     List<Fault> check(JsonNode value, long mostSteps) {
-        Steps steps = new Steps(mostSteps, MAX_FAULTS);
+        ValidationBudget steps = new ValidationBudget(mostSteps, MAX_FAULTS);
         boolean ended = steps.run(() -> schema.validate(steps, value));
         return ended
                 ? steps.found().stream()

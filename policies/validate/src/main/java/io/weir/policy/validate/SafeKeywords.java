@@ -154,7 +154,7 @@ final class SafeKeywords {
 
         @Override
         public int compare(JsonNode one, JsonNode other) {
-            Steps.spendOnThread(1);
+            ValidationBudget.spendOnThread(1);
             int kinds = one.getNodeType().compareTo(other.getNodeType());
             if (kinds != 0) {
                 return kinds;

@@ -205,7 +205,7 @@ final class SchemaChecker {
 
         /** @throws SchemaException at the first violation */
         static void check(JsonNode schema, String pointer) throws SchemaException {
-            Steps steps = new Steps(STEPS, 1);
+            ValidationBudget steps = new ValidationBudget(STEPS, 1);
             boolean ended = steps.run(() -> Loaded.SCHEMA.validate(steps, schema));
             if (!ended) {
                 throw new SchemaException(pointer, "is too large to check");

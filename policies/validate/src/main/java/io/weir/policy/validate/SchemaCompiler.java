@@ -129,7 +129,8 @@ final class SchemaCompiler {
 
         @Override
         public boolean matches(String value) {
-            Steps.spendOnThread(1L + (long) value.length() * pattern.programSize() / Steps.PATTERN_UNITS);
+            ValidationBudget.spendOnThread(
+                    1L + (long) value.length() * pattern.programSize() / ValidationBudget.PATTERN_UNITS);
             return pattern.matcher(value).find();
         }
     }

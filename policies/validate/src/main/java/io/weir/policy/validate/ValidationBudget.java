@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * clients must not be able to exploit. A step is one keyword evaluation, about 0.25 µs. Deterministic: every machine
  * rejects the same bodies. Single use.
  */
-final class Steps extends ExecutionContext {
+final class ValidationBudget extends ExecutionContext {
     /** Pattern matching units (characters times instructions) per step. */
     static final int PATTERN_UNITS = 12;
 
@@ -27,7 +27,7 @@ final class Steps extends ExecutionContext {
 
     private static final int OF_AN_ERROR = 4;
     private static final int MAX_ERRORS_WITHIN = 50_000;
-    private static final ThreadLocal<@Nullable Steps> ON_THREAD = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable ValidationBudget> ON_THREAD = new ThreadLocal<>();
 
     /** Locale-independent messages; formats are annotations (2020-12 §7.2.1), not assertions. */
     private static final ExecutionConfig CONFIG = ExecutionConfig.builder()
@@ -41,7 +41,7 @@ final class Steps extends ExecutionContext {
     private long left;
     private int depth;
 
-    Steps(long steps, int mostErrors) {
+    ValidationBudget(long steps, int mostErrors) {
         super(CONFIG);
         this.left = steps;
         this.mostErrors = mostErrors;
@@ -50,7 +50,7 @@ final class Steps extends ExecutionContext {
 
     /** Runs {@code validation} and returns whether it finished within the budget. */
     boolean run(Runnable validation) {
-        Steps outer = ON_THREAD.get();
+        ValidationBudget outer = ON_THREAD.get();
         ON_THREAD.set(this);
         try {
             validation.run();
@@ -71,7 +71,7 @@ final class Steps extends ExecutionContext {
 
     /** For code without access to the execution context. */
     static void spendOnThread(long steps) {
-        Steps current = ON_THREAD.get();
+        ValidationBudget current = ON_THREAD.get();
         if (current != null) {
             current.spend(steps);
         }
@@ -151,7 +151,7 @@ final class Steps extends ExecutionContext {
     private static final class CountedAnnotations extends Annotations {
         private final Places places;
 
-        CountedAnnotations(Steps steps) {
+        CountedAnnotations(ValidationBudget steps) {
             places = new Places(steps);
         }
 
@@ -169,9 +169,9 @@ final class Steps extends ExecutionContext {
         private static final class Places extends HashMap<NodePath, List<Annotation>> {
             private static final long serialVersionUID = 1L;
 
-            private final transient Steps steps;
+            private final transient ValidationBudget steps;
 
-            Places(Steps steps) {
+            Places(ValidationBudget steps) {
                 this.steps = steps;
             }
 
