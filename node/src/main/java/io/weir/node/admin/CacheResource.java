@@ -128,7 +128,7 @@ final class CacheResource {
                         Instant.now().toString()));
     }
 
-    private static CachesReport.Cache report(Caches.Figures of) {
+    private static CachesReport.Cache report(Caches.Stats of) {
         return new CachesReport.Cache(
                 of.policy(),
                 of.entries(),
@@ -151,7 +151,7 @@ final class CacheResource {
     }
 
     private static CachesReport.Disk disk(Caches.Disk of) {
-        return new CachesReport.Disk(of.on(), of.entries(), of.bytes(), of.mostBytes(), of.found(), of.spoilt());
+        return new CachesReport.Disk(of.on(), of.entries(), of.bytes(), of.mostBytes(), of.found(), of.corrupt());
     }
 
     private static CachesReport.Removed removed(Caches.Removed of) {

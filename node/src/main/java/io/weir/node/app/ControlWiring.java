@@ -162,7 +162,7 @@ final class ControlWiring {
         telemetry.watch(membership.view(), config, health);
         telemetry.watch(limits, sessions::ownedHere, sessions::cachedHere);
         telemetry.watchMarks(replays::rememberedHere);
-        telemetry.watchCaches(caches::figures);
+        telemetry.watchCaches(caches::stats);
         telemetry.watch(keys.certificates()::daysLeft, keys.certificates()::failures);
         AcmeOrders orders = AcmeOrders.start(
                 system,

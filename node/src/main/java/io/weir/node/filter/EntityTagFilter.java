@@ -101,7 +101,7 @@ public final class EntityTagFilter implements Filter {
             @Nullable String changed = lines.value("last-modified");
             long date = changed == null ? HttpDate.NONE : HttpDate.parse(changed, System.currentTimeMillis() / 1000);
             String marked = MarkedTags.mark(lines.value("etag"), date, digest);
-            to.asIs(head.status(), (marked == null ? lines : lines.set("ETag", marked)).bytes());
+            to.passThrough(head.status(), (marked == null ? lines : lines.set("ETag", marked)).bytes());
         }
 
         @Override

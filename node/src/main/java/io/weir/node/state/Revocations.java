@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 
@@ -52,8 +52,8 @@ public interface Revocations {
     }
 
     /** Valid until the given value is revoked. */
-    default Tenure tenure(Kind kind, String value) {
-        return new Tenure() {
+    default CredentialLifetime tenure(Kind kind, String value) {
+        return new CredentialLifetime() {
             @Override
             public boolean isRevoked() {
                 return Revocations.this.isRevoked(kind, value);

@@ -11,7 +11,7 @@ import kamon.tag.TagSet;
 
 /** This node's cache metrics, labelled with configured policy names. */
 final class CacheSource implements Source {
-    private final Supplier<List<Caches.Figures>> figures;
+    private final Supplier<List<Caches.Stats>> figures;
     private final GaugeSet bytes = new GaugeSet(Metric.CACHE_BYTES);
     private final GaugeSet entries = new GaugeSet(Metric.CACHE_ENTRIES);
     private final GaugeSet diskOn = new GaugeSet(Metric.CACHE_DISK_ON);
@@ -19,13 +19,13 @@ final class CacheSource implements Source {
     private final GaugeSet diskEntries = new GaugeSet(Metric.CACHE_DISK_ENTRIES);
     private final Map<String, Long> before = new HashMap<>();
 
-    CacheSource(Supplier<List<Caches.Figures>> figures) {
+    CacheSource(Supplier<List<Caches.Stats>> figures) {
         this.figures = figures;
     }
 
     @Override
     public void update(Instruments to) {
-        for (Caches.Figures of : figures.get()) {
+        for (Caches.Stats of : figures.get()) {
             TagSet tags = TagSet.of("policy", of.policy());
             bytes.set(to, tags, (double) of.bytes());
             entries.set(to, tags, (double) of.entries());
@@ -55,27 +55,27 @@ final class CacheSource implements Source {
         diskEntries.done(to);
     }
 
-    private void requests(Instruments to, Caches.Figures of, String outcome, long total) {
+    private void requests(Instruments to, Caches.Stats of, String outcome, long total) {
         TagSet tags = TagSet.of("policy", of.policy()).withTag("outcome", outcome);
         count(to, Metric.CACHE_REQUESTS, of.policy() + "/" + outcome, tags, total);
     }
 
-    private void disk(Instruments to, Caches.Figures of, TagSet tags) {
+    private void disk(Instruments to, Caches.Stats of, TagSet tags) {
         if (of.disk().mostBytes() > 0) {
             diskOn.set(to, tags, of.disk().on() ? 1 : 0);
             diskBytes.set(to, tags, (double) of.disk().bytes());
             diskEntries.set(to, tags, (double) of.disk().entries());
             count(to, Metric.CACHE_DISK_FOUND, of.policy(), tags, of.disk().found());
-            count(to, Metric.CACHE_DISK_SPOILT, of.policy(), tags, of.disk().spoilt());
+            count(to, Metric.CACHE_DISK_SPOILT, of.policy(), tags, of.disk().corrupt());
         }
     }
 
-    private void removed(Instruments to, Caches.Figures of, String reason, long total) {
+    private void removed(Instruments to, Caches.Stats of, String reason, long total) {
         TagSet tags = TagSet.of("policy", of.policy()).withTag("reason", reason);
         count(to, Metric.CACHE_REMOVED, of.policy() + "/" + reason, tags, total);
     }
 
-    private void peers(Instruments to, Caches.Figures of, String outcome, long total) {
+    private void peers(Instruments to, Caches.Stats of, String outcome, long total) {
         TagSet tags = TagSet.of("policy", of.policy()).withTag("outcome", outcome);
         count(to, Metric.CACHE_PEER_ASKED, of.policy() + "/" + outcome, tags, total);
     }

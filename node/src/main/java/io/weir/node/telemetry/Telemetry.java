@@ -125,7 +125,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
     }
 
     /** Registers the cache metrics. Call once. */
-    public void watchCaches(Supplier<List<Caches.Figures>> figures) {
+    public void watchCaches(Supplier<List<Caches.Stats>> figures) {
         sources.add(new CacheSource(figures));
     }
 

@@ -37,8 +37,8 @@ final class FakePurges implements PurgeDesk {
     }
 
     @Override
-    public List<Caches.Figures> figures() {
-        return List.of(new Caches.Figures(
+    public List<Caches.Stats> figures() {
+        return List.of(new Caches.Stats(
                 "assets",
                 3,
                 4096,

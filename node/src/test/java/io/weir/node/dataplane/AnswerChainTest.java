@@ -115,13 +115,13 @@ final class AnswerChainTest {
         Supplier<AnswerTranslation> slow = () -> new Brackets("s") {
             @Override
             public void onData(byte[] data, Answer to) {
-                Executor later = to.later();
+                Executor later = to.suspend();
                 others.execute(() -> later.execute(() -> super.onData(data, to)));
             }
 
             @Override
             public void onEnd(byte[] trailers, Answer to) {
-                Executor later = to.later();
+                Executor later = to.suspend();
                 others.execute(() -> later.execute(() -> super.onEnd(trailers, to)));
             }
         };
@@ -148,7 +148,7 @@ final class AnswerChainTest {
             }
 
             @Override
-            public void onOver() {
+            public void onClose() {
                 over.incrementAndGet();
             }
         };
@@ -178,14 +178,14 @@ final class AnswerChainTest {
             }
 
             @Override
-            public void onOver() {
+            public void onClose() {
                 over.incrementAndGet();
             }
         };
         Supplier<AnswerTranslation> late = () -> new Brackets("l") {
             @Override
             public void onEnd(byte[] trailers, Answer to) {
-                to.cut();
+                to.abort();
             }
         };
         try (TestBackend backend = TestBackend.answering(request -> CHUNKED + "2\r\nhi\r\n0\r\n\r\n")) {
@@ -250,7 +250,7 @@ final class AnswerChainTest {
             made.incrementAndGet();
             return new Brackets("c") {
                 @Override
-                public void onOver() {
+                public void onClose() {
                     over.incrementAndGet();
                 }
             };
@@ -297,7 +297,7 @@ final class AnswerChainTest {
         }
 
         @Override
-        public boolean goesOn(Answer to) {
+        public boolean processMore(Answer to) {
             int now = Math.min(32, left);
             to.body(new byte[now * 1000]);
             made.addAndGet(now * 1000L);
@@ -311,7 +311,7 @@ final class AnswerChainTest {
         }
 
         @Override
-        public void onOver() {
+        public void onClose() {
             over.incrementAndGet();
         }
     }

@@ -45,7 +45,7 @@ final class LetGoTest {
         }
 
         @Override
-        public boolean isCut() {
+        public boolean isAborted() {
             return false;
         }
 

@@ -48,7 +48,7 @@ class MetricsDocumentTest {
         telemetry.watch(new NoProviders(0, 0, 0, 0));
         telemetry.watch(new NoOrders(0, 0));
         telemetry.watchMarks(() -> 0);
-        telemetry.watchCaches(() -> List.of(new Caches.Figures(
+        telemetry.watchCaches(() -> List.of(new Caches.Stats(
                 "assets",
                 1,
                 1,

@@ -70,8 +70,8 @@ public final class CacheCircle implements AutoCloseable {
         }
 
         @Override
-        public Circle circle() {
-            return new Circle(name, members);
+        public Group group() {
+            return new Group(name, members);
         }
 
         @Override

@@ -196,7 +196,7 @@ final class CacheFillsTest {
             for (int i = 0; i < 5; i++) {
                 clients.add(gateway.client().send(REQUEST));
             }
-            Await.until(() -> "four wait", () -> caches.figures().get(0).coalesced() == 4);
+            Await.until(() -> "four wait", () -> caches.stats().get(0).coalesced() == 4);
             go.countDown();
             Set<String> bodies = new HashSet<>();
             for (WireClient client : clients) {

@@ -231,7 +231,7 @@ final class CacheHostileTest {
             for (int i = 0; i < 600; i++) {
                 assertThat(client.get("/a", "X: " + i + "\r\n").body()).isEqualTo("" + i);
             }
-            assertThat(caches.figures().get(0).entries()).isLessThanOrEqualTo(256 + 3);
+            assertThat(caches.stats().get(0).entries()).isLessThanOrEqualTo(256 + 3);
             int asked = backend.requests().size();
             client.get("/a", "X: 599\r\n");
             client.get("/a", "X: 400\r\n");

@@ -61,7 +61,7 @@ final class CacheOnDiskTest {
     }
 
     private static Caches.Disk disk(CacheStores caches) {
-        return caches.figures().get(0).disk();
+        return caches.stats().get(0).disk();
     }
 
     private static void awaitEntries(CacheStores caches, int count) {

@@ -577,7 +577,7 @@ final class CacheOnTheWireTest {
             for (int i = 0; i < 300; i++) {
                 client.get("/" + i);
             }
-            Caches.Figures figures = caches.figures().get(0);
+            Caches.Stats figures = caches.stats().get(0);
 
             assertEquals(300, figures.stored());
             assertTrue(figures.bytes() <= 256 * 1024, figures.toString());

@@ -25,6 +25,6 @@ public interface AnswerTranslation extends BodyTranslation<AnswerTranslation.Ans
          * receives only {@link AnswerTranslation#onOver}. Free if every stage of a chain does this on receiving the
          * head.
          */
-        void asIs(int status, byte[] lines);
+        void passThrough(int status, byte[] lines);
     }
 }

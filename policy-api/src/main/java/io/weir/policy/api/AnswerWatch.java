@@ -23,8 +23,8 @@ public interface AnswerWatch {
     boolean onProblem(int status, FilterContext exchange);
 
     /** Called once when the exchange ends, with any outcome. */
-    void onOver();
+    void onClose();
 
     /** Whether the rest of the response is needed even if the client is slow or gone. */
-    boolean wantsRest();
+    boolean needsRest();
 }

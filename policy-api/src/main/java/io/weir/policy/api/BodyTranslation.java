@@ -5,10 +5,10 @@ import java.util.concurrent.Executor;
 /**
  * A streaming transformation of a response ({@link AnswerTranslation}) or request ({@link RequestTranslation}) body.
  * Confined to its exchange's loop. In a chain, each one's output is the next one's input. After {@link Body#end} or
- * {@link Body#cut} it receives only {@link #onOver}.
+ * {@link Body#abort} it receives only {@link #onClose}.
  *
  * <p>Input arrives only as fast as output is consumed. So emit output promptly, and large output in pieces: see {@link
- * #goesOn}.
+ * #processMore}.
  *
  * @param <T> the output sink
  */
@@ -25,12 +25,12 @@ public interface BodyTranslation<T extends BodyTranslation.Body> {
      *
      * @return whether more work may remain
      */
-    default boolean goesOn(T to) {
+    default boolean processMore(T to) {
         return false;
     }
 
     /** Releases resources. Called once, with any outcome. */
-    default void onOver() {}
+    default void onClose() {}
 
     /** The output: data, then the end. Output may be deferred. */
     interface Body {
@@ -50,9 +50,9 @@ public interface BodyTranslation<T extends BodyTranslation.Body> {
          * from any thread. No input arrives until the task runs on the exchange's loop. It is skipped if the result is
          * no longer needed.
          */
-        Executor later();
+        Executor suspend();
 
         /** Aborts the body in a way that the recipient can detect. */
-        void cut();
+        void abort();
     }
 }

@@ -20,7 +20,7 @@ public final class BoundedWork {
     private final int most;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicInteger atWork = new AtomicInteger();
+    private final AtomicInteger activeWorkers = new AtomicInteger();
 
     /**
      * @param parallel the maximum number of workers
@@ -33,7 +33,7 @@ public final class BoundedWork {
     }
 
     /** Returns false if the task was rejected because of overload. */
-    public boolean take(Runnable work) {
+    public boolean trySubmit(Runnable work) {
         if (waiting.incrementAndGet() > most) {
             waiting.decrementAndGet();
             return false;
@@ -48,22 +48,22 @@ public final class BoundedWork {
 
     /** Returns false if no worker is running or could be started. */
     private boolean begin() {
-        int now = atWork.get();
+        int now = activeWorkers.get();
         while (now < parallel) {
-            if (atWork.compareAndSet(now, now + 1)) {
-                return hire();
+            if (activeWorkers.compareAndSet(now, now + 1)) {
+                return startWorker();
             }
-            now = atWork.get();
+            now = activeWorkers.get();
         }
         return true;
     }
 
-    private boolean hire() {
+    private boolean startWorker() {
         try {
             workers.execute(this::work);
             return true;
         } catch (RejectedExecutionException e) {
-            return atWork.decrementAndGet() > 0;
+            return activeWorkers.decrementAndGet() > 0;
         }
     }
 
@@ -74,7 +74,7 @@ public final class BoundedWork {
                 attempt(next);
             }
         } finally {
-            atWork.decrementAndGet();
+            activeWorkers.decrementAndGet();
             // A task may have been added after the last poll, while all workers seemed busy.
             if (!queue.isEmpty()) {
                 begin();

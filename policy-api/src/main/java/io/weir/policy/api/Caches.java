@@ -48,7 +48,7 @@ public interface Caches {
     default void changed(String url) {}
 
     /** Registers a listener for local invalidations. It is called at once, on any loop. */
-    default void tellChanges(Consumer<String> listener) {}
+    default void onInvalidation(Consumer<String> listener) {}
 
     /**
      * Serves nothing from cache while {@code current} is false, since purges may be missing.
@@ -58,7 +58,7 @@ public interface Caches {
     default void trust(BooleanSupplier current, BooleanSupplier alone) {}
 
     /** Statistics for each cache policy. */
-    default List<Figures> figures() {
+    default List<Stats> stats() {
         return List.of();
     }
 
@@ -87,7 +87,7 @@ public interface Caches {
      * @param peerFailures failed or unusable peer lookups
      * @param peerServed responses served to peers
      */
-    record Figures(
+    record Stats(
             String policy,
             long entries,
             long bytes,
@@ -112,9 +112,9 @@ public interface Caches {
      *
      * @param on whether it is enabled and has not failed
      * @param found responses read from disk
-     * @param spoilt corrupt entries, which were not served
+     * @param corrupt corrupt entries, which were not served
      */
-    record Disk(boolean on, long entries, long bytes, long mostBytes, long found, long spoilt) {
+    record Disk(boolean on, long entries, long bytes, long mostBytes, long found, long corrupt) {
         /** For a policy without a disk cache. */
         public static final Disk NONE = new Disk(false, 0, 0, 0, 0, 0);
     }

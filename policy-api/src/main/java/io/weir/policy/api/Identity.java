@@ -11,7 +11,7 @@ import java.util.Set;
  * @param method the credential type: {@code api-key}, {@code jwt}, {@code basic}, …
  * @param scopes the token's scopes (RFC 8693 §4.2); may be empty
  * @param claims the token's claims as JSON values; may be empty
- * @param tenure how long the credential is valid
+ * @param lifetime how long the credential is valid
  * @param requestLines header lines ({@code Name: value\r\n}) that identify the caller upstream; must not be modified
  */
 public record Identity(
@@ -20,30 +20,30 @@ public record Identity(
         Set<String> scopes,
         Map<String, Object> claims,
         byte[] requestLines,
-        Tenure tenure) {
+        CredentialLifetime lifetime) {
     /** An identity that never expires. */
     public Identity(
             ConsumerPlan consumer, String method, Set<String> scopes, Map<String, Object> claims, byte[] requestLines) {
-        this(consumer, method, scopes, claims, requestLines, Tenure.ENDLESS);
+        this(consumer, method, scopes, claims, requestLines, CredentialLifetime.ENDLESS);
     }
 
     /** A copy with these scopes. */
-    public Identity allowing(Collection<String> allowed) {
-        return new Identity(consumer, method, Set.copyOf(allowed), claims, requestLines, tenure);
+    public Identity withScopes(Collection<String> allowed) {
+        return new Identity(consumer, method, Set.copyOf(allowed), claims, requestLines, lifetime);
     }
 
     /** A copy that is valid no longer than {@code other}. */
-    public Identity during(Tenure other) {
-        return new Identity(consumer, method, scopes, claims, requestLines, tenure.and(other));
+    public Identity limitedTo(CredentialLifetime other) {
+        return new Identity(consumer, method, scopes, claims, requestLines, lifetime.and(other));
     }
 
     /**
      * How long a credential stays valid. Requests are checked on arrival, and long-lived exchanges are ended when it
      * expires or is revoked. Thread-safe; never blocks or allocates.
      */
-    public interface Tenure {
+    public interface CredentialLifetime {
         /** Never expires. */
-        Tenure ENDLESS = new Tenure() {};
+        CredentialLifetime ENDLESS = new CredentialLifetime() {};
 
         /** The expiry in Unix milliseconds; session activity extends it. */
         default long endMillis() {
@@ -60,9 +60,9 @@ public record Identity(
         }
 
         /** Valid while both are. Both must use the same revocations. */
-        default Tenure and(Tenure other) {
-            Tenure one = this;
-            return new Tenure() {
+        default CredentialLifetime and(CredentialLifetime other) {
+            CredentialLifetime one = this;
+            return new CredentialLifetime() {
                 @Override
                 public long endMillis() {
                     return Math.min(one.endMillis(), other.endMillis());
@@ -81,10 +81,10 @@ public record Identity(
         }
 
         /** Valid until this time at the latest. */
-        default Tenure until(long millis) {
+        default CredentialLifetime until(long millis) {
             return millis == Long.MAX_VALUE
                     ? this
-                    : and(new Tenure() {
+                    : and(new CredentialLifetime() {
                         @Override
                         public long endMillis() {
                             return millis;

@@ -19,10 +19,10 @@ public record LiveAnswer(byte[] head, Body body) {
         ByteBuffer from(long position, int most);
 
         /** Whether the transfer was aborted. */
-        boolean isCut();
+        boolean isAborted();
 
         /** Tries to resume an aborted body using the reader's request. If true, the reader can {@link #await} more data. */
-        default boolean findRest(FilterContext reader) {
+        default boolean tryResume(FilterContext reader) {
             return false;
         }
 

@@ -9,8 +9,8 @@ public interface PeerBook {
     /** For a node without peers. */
     PeerBook NONE = new PeerBook() {
         @Override
-        public Circle circle() {
-            return Circle.ALONE;
+        public Group group() {
+            return Group.ALONE;
         }
 
         @Override
@@ -30,10 +30,10 @@ public interface PeerBook {
      * @param self this node
      * @param members including this node; fewer than two means no peers
      */
-    record Circle(String self, List<String> members) {
-        public static final Circle ALONE = new Circle("", List.of());
+    record Group(String self, List<String> members) {
+        public static final Group ALONE = new Group("", List.of());
 
-        public Circle {
+        public Group {
             members = List.copyOf(members);
         }
     }
@@ -47,7 +47,7 @@ public interface PeerBook {
         String token();
     }
 
-    Circle circle();
+    Group group();
 
     /** Null if the member's address is unknown. */
     @Nullable
@@ -57,12 +57,12 @@ public interface PeerBook {
     String token();
 
     /** Receives a peer cache's reply, on the requesting loop. */
-    interface PeerAnswer {
+    interface PeerReplyListener {
         /** @param head valid during the call only */
         void onHead(ParsedResponse head);
 
         /** The peer reported progress; the timeout restarts. */
-        default void onSign() {}
+        default void onProgress() {}
 
         /** Receives body data; the callee owns the array. */
         void onData(byte[] data);
@@ -77,7 +77,7 @@ public interface PeerBook {
         void onFailure();
 
         /** The request was not sent, because no connection became available in time. No further calls follow. */
-        default void onNotAsked() {
+        default void onNotSent() {
             onFailure();
         }
     }

@@ -13,6 +13,6 @@ public interface RequestTranslation extends BodyTranslation<RequestTranslation.R
          * Call instead of {@link #end} to fail. The client gets the problem unless its response has started. An
          * endpoint cannot mistake the partial body for a complete one.
          */
-        void refuse(Problem problem);
+        void reject(Problem problem);
     }
 }

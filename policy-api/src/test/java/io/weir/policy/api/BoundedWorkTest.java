@@ -25,7 +25,7 @@ class BoundedWorkTest {
         BoundedWork work = new BoundedWork(workers, 2, 50);
         Runnable giving = () -> {
             for (int i = 0; i < 20_000; i++) {
-                boolean room = work.take(() -> {
+                boolean room = work.trySubmit(() -> {
                     most.accumulateAndGet(now.incrementAndGet(), Math::max);
                     now.decrementAndGet();
                     done.incrementAndGet();
@@ -49,16 +49,16 @@ class BoundedWorkTest {
         Queue<Runnable> workers = new ArrayDeque<>();
         AtomicInteger done = new AtomicInteger();
         BoundedWork work = new BoundedWork(workers::add, 1, 2);
-        assertThat(work.take(() -> {
+        assertThat(work.trySubmit(() -> {
                     throw new IllegalStateException("broken");
                 }))
                 .isTrue();
-        assertThat(work.take(done::incrementAndGet)).isTrue();
-        assertThat(work.take(done::incrementAndGet)).isFalse();
+        assertThat(work.trySubmit(done::incrementAndGet)).isTrue();
+        assertThat(work.trySubmit(done::incrementAndGet)).isFalse();
         assertThat(workers).hasSize(1);
         workers.remove().run();
         assertThat(done).hasValue(1);
-        assertThat(work.take(done::incrementAndGet)).isTrue();
+        assertThat(work.trySubmit(done::incrementAndGet)).isTrue();
     }
 
     @ParameterizedTest
@@ -67,10 +67,10 @@ class BoundedWorkTest {
         Queue<Runnable> workers = new ArrayDeque<>();
         AtomicInteger done = new AtomicInteger();
         BoundedWork work = new BoundedWork(workers::add, 1, 2);
-        work.take(() -> {
+        work.trySubmit(() -> {
             throw failure;
         });
-        work.take(done::incrementAndGet);
+        work.trySubmit(done::incrementAndGet);
         while (!workers.isEmpty()) {
             try {
                 workers.remove().run();
@@ -93,7 +93,7 @@ class BoundedWorkTest {
                 },
                 1,
                 1);
-        assertThat(work.take(() -> {})).isFalse();
-        assertThat(work.take(() -> {})).as("and no room is lost by it").isFalse();
+        assertThat(work.trySubmit(() -> {})).isFalse();
+        assertThat(work.trySubmit(() -> {})).as("and no room is lost by it").isFalse();
     }
 }

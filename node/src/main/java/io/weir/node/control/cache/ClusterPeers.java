@@ -59,7 +59,7 @@ public final class ClusterPeers implements PeerBook {
     private final Map<UniqueAddress, PeerPlan> known = new HashMap<>();
     private final Set<UniqueAddress> asked = new HashSet<>();
     private volatile @Nullable LocalListener listener;
-    private volatile Circle circle = Circle.ALONE;
+    private volatile Group group = Group.ALONE;
     private volatile Map<String, PeerPlan> plans = Map.of();
 
     /** Available once the peer listener is open. */
@@ -84,7 +84,7 @@ public final class ClusterPeers implements PeerBook {
     /** Call before the node joins. */
     public static ClusterPeers start(ActorSystem<?> system, Caches caches) {
         ClusterPeers peers = new ClusterPeers(system, caches);
-        caches.tellChanges(peers.changes::add);
+        caches.onInvalidation(peers.changes::add);
         return peers;
     }
 
@@ -137,7 +137,7 @@ public final class ClusterPeers implements PeerBook {
         known.keySet().retainAll(here);
         plans = Map.copyOf(reachable);
         boolean takesPart = members.contains(name(self.address()));
-        circle = takesPart ? new Circle(name(self.address()), members) : Circle.ALONE;
+        group = takesPart ? new Group(name(self.address()), members) : Group.ALONE;
     }
 
     private void ask(UniqueAddress member) {
@@ -185,8 +185,8 @@ public final class ClusterPeers implements PeerBook {
     }
 
     @Override
-    public Circle circle() {
-        return circle;
+    public Group group() {
+        return group;
     }
 
     @Override

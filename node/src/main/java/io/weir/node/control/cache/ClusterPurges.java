@@ -116,8 +116,8 @@ public final class ClusterPurges implements PurgeDesk {
     }
 
     @Override
-    public List<Caches.Figures> figures() {
-        return caches.figures();
+    public List<Caches.Stats> figures() {
+        return caches.stats();
     }
 
     /** The stored form of a purge, tab-separated: time, kind, value. */

@@ -24,10 +24,10 @@ import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.PeerAnswer;
+import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedAnswer;
@@ -68,7 +68,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Managed by {@link IdentifiedExchanges}. */
     @Nullable
-    Tenure tenure;
+    CredentialLifetime tenure;
 
     @Nullable
     Exchange nextIdentified;
@@ -440,7 +440,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         } else {
 
             if (identity != null && !background) {
-                traffic.identified().enter(this, identity.tenure());
+                traffic.identified().enter(this, identity.lifetime());
             }
             forwarding.start();
         }
@@ -664,7 +664,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     @Override
-    public void askPeer(PeerBook.CachePeer peer, byte[] question, Duration patience, PeerAnswer answer) {
+    public void askPeer(PeerBook.CachePeer peer, byte[] question, Duration patience, PeerReplyListener answer) {
         PeerCall call = new PeerCall(traffic, (PeerPlan) peer, question, patience.toNanos(), answer);
         loop.events().execute(call::begin);
     }

@@ -10,7 +10,7 @@ import io.weir.node.decide.retry.RetryBudget;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -197,7 +197,7 @@ public final class LoopTraffic {
             this.traffic = traffic;
         }
 
-        void enter(Exchange exchange, Tenure tenure) {
+        void enter(Exchange exchange, CredentialLifetime tenure) {
             exchange.tenure = tenure;
             exchange.nextIdentified = first;
             if (first != null) {
@@ -244,7 +244,7 @@ public final class LoopTraffic {
                 return;
             }
             long now = System.currentTimeMillis();
-            Tenure tenure = some.tenure;
+            CredentialLifetime tenure = some.tenure;
             long known = tenure == null ? version : tenure.version();
             if (known != version || now >= nextMillis) {
                 version = known;
@@ -257,7 +257,7 @@ public final class LoopTraffic {
         private void lookAtAll(long now) {
             List<Exchange> over = new ArrayList<>();
             for (Exchange exchange = first; exchange != null; exchange = exchange.nextIdentified) {
-                Tenure tenure = exchange.tenure;
+                CredentialLifetime tenure = exchange.tenure;
                 long end = tenure == null ? Long.MAX_VALUE : exchange.endOfTenure(tenure.endMillis(), now);
                 if (tenure != null && tenure.isRevoked() || now >= end) {
                     over.add(exchange);

@@ -8,7 +8,7 @@ import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.PeerPlan;
-import io.weir.policy.api.PeerBook.PeerAnswer;
+import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +20,12 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     private final PeerPlan peer;
     private final byte[] request;
     private final long headNanos;
-    private final PeerAnswer answer;
+    private final PeerReplyListener answer;
     private @Nullable UpstreamStream stream;
     private boolean answering;
     private boolean over;
 
-    PeerCall(LoopTraffic traffic, PeerPlan peer, byte[] request, long headNanos, PeerAnswer answer) {
+    PeerCall(LoopTraffic traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener answer) {
         this.traffic = traffic;
         this.peer = peer;
         this.request = request;
@@ -68,7 +68,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
 
     private void notAsked() {
         if (end()) {
-            answer.onNotAsked();
+            answer.onNotSent();
         }
     }
 
@@ -111,7 +111,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     @Override
     public void onInterim(ParsedResponse head) {
         waitFor(headNanos);
-        answer.onSign();
+        answer.onProgress();
     }
 
     @Override

@@ -139,7 +139,7 @@ final class Serving {
         if (source == null) {
             throw new IllegalStateException("the body is already complete");
         }
-        if (source.isCut() && !source.from(position, 1).hasRemaining() && !source.findRest(exchange)) {
+        if (source.isAborted() && !source.from(position, 1).hasRemaining() && !source.tryResume(exchange)) {
             clear();
             exchange.cutOff(GrpcCode.UNAVAILABLE, "The response was truncated");
             return;

@@ -26,7 +26,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     private boolean busy;
     private boolean waits;
     private boolean over;
-    private boolean asIs;
+    private boolean passThrough;
 
     TranslationStage(
             TranslationChain chain,
@@ -45,7 +45,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
 
     /** Queues input. */
     void give(byte[] bytes) {
-        if (asIs) {
+        if (passThrough) {
             body(bytes);
         } else if (!over) {
             data.add(bytes);
@@ -54,7 +54,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
 
     /** Queues the end of input. */
     void giveEnd(byte[] lines) {
-        if (asIs) {
+        if (passThrough) {
             end(lines);
         } else {
             trailers = lines;
@@ -63,7 +63,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
 
     /** Whether everything after the head passes through unchanged. */
     boolean isAsIs() {
-        return asIs;
+        return passThrough;
     }
 
     /** Whether it is waiting for asynchronous work. */
@@ -78,7 +78,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
 
     /** Whether {@link #step} has something to do. */
     boolean hasWork() {
-        return !over && !asIs && (busy || waits || !data.isEmpty() || trailers != null && !endTold);
+        return !over && !passThrough && (busy || waits || !data.isEmpty() || trailers != null && !endTold);
     }
 
     /** Delivers one input or continues the previous one. Returns false if there is nothing to do. */
@@ -87,9 +87,9 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
             return false;
         }
         if (busy) {
-            busy = translation.goesOn(this) && !over;
+            busy = translation.processMore(this) && !over;
             if (!busy && !waits && endTold && !over) {
-                cut(); // the input has ended but the output has not
+                abort(); // the input has ended but the output has not
             }
             return true;
         }
@@ -108,7 +108,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     void close() {
         over = true;
         data.clear();
-        translation.onOver();
+        translation.onClose();
     }
 
     @Override
@@ -121,7 +121,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         all[all.length - 1] = '\n';
         TranslationStage to = next;
         if (said.parse(all, all.length) != all.length) {
-            cut();
+            abort();
         } else if (to == null) {
             chain.outlet().head(said);
         } else {
@@ -130,9 +130,9 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     }
 
     @Override
-    public void asIs(int status, byte[] lines) {
+    public void passThrough(int status, byte[] lines) {
         head(status, lines);
-        asIs = true;
+        passThrough = true;
         while (!data.isEmpty()) {
             body(data.remove());
         }
@@ -171,7 +171,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     }
 
     @Override
-    public Executor later() {
+    public Executor suspend() {
         waits = true;
         return told -> chain.loop().execute(() -> {
             if (waits && !chain.isClosed()) {
@@ -182,14 +182,14 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     }
 
     @Override
-    public void cut() {
+    public void abort() {
         over = true;
         data.clear();
         chain.cut(null);
     }
 
     @Override
-    public void refuse(Problem problem) {
+    public void reject(Problem problem) {
         over = true;
         data.clear();
         chain.cut(problem);

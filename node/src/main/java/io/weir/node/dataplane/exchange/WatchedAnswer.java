@@ -41,7 +41,7 @@ final class WatchedAnswer {
         if (silent) {
             return;
         }
-        if (length > 0 && watch.wantsRest()) {
+        if (length > 0 && watch.needsRest()) {
             watch.onData(plain(in, start, length));
         }
         if (ended) {
@@ -72,11 +72,11 @@ final class WatchedAnswer {
     void over() {
         if (!over) {
             over = true;
-            watch.onOver();
+            watch.onClose();
         }
     }
 
     boolean wantsRest() {
-        return !silent && !over && watch.wantsRest();
+        return !silent && !over && watch.needsRest();
     }
 }

@@ -118,7 +118,7 @@ final class AdaptFilter implements Filter {
         if (body.length <= version.smallBytes()) {
             return conclude(exchange, read(asked, body));
         }
-        boolean taken = workers.take(() -> {
+        boolean taken = workers.trySubmit(() -> {
             Adapted adapted = read(asked, body);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, adapted)));
         });

@@ -127,7 +127,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         }
         take(message);
         if (isBodiless(message.status()) == isBodiless(status)) {
-            to.asIs(message.status(), fields.bytes());
+            to.passThrough(message.status(), fields.bytes());
         } else {
             empty(message.status(), to);
         }
@@ -184,8 +184,8 @@ final class AdaptedAnswer implements AnswerTranslation {
         } else if (bytes.length <= version.smallBytes()) {
             adapted(bytes).send(to);
         } else {
-            Executor later = to.later();
-            boolean taken = workers.take(() -> {
+            Executor later = to.suspend();
+            boolean taken = workers.trySubmit(() -> {
                 DeferredResponse adapted = adapted(bytes);
                 later.execute(() -> adapted.send(to));
             });

@@ -15,7 +15,7 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
@@ -287,7 +287,10 @@ public final class AuthenticateFilter implements Filter {
             scopes.addAll(one.scopes());
             one.claims().forEach(claims::putIfAbsent);
         }
-        Tenure tenure = all.stream().map(Identity::tenure).reduce(Tenure::and).orElse(Tenure.ENDLESS);
+        CredentialLifetime tenure = all.stream()
+                .map(Identity::lifetime)
+                .reduce(CredentialLifetime::and)
+                .orElse(CredentialLifetime.ENDLESS);
         return new Identity(first.consumer(), first.method(), scopes, claims, first.requestLines(), tenure);
     }
 

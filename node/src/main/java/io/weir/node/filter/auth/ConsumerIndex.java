@@ -6,7 +6,7 @@ import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
@@ -80,18 +80,18 @@ public final class ConsumerIndex {
     }
 
     private static Key key(Consumer.ApiKey key, Identity owner, Revocations revocations) {
-        Tenure tenure = revocations
+        CredentialLifetime tenure = revocations
                 .tenure(Revocations.Kind.API_KEY, key.sha256())
                 .until(key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE));
         return new Key(
                 key.sha256(),
                 key.notBefore().map(Instant::toEpochMilli).orElse(Long.MIN_VALUE),
                 key.expires().map(Instant::toEpochMilli).orElse(Long.MAX_VALUE),
-                new Result.ValidCredential(owner.allowing(key.scopes()).during(tenure)));
+                new Result.ValidCredential(owner.withScopes(key.scopes()).limitedTo(tenure)));
     }
 
     private Identity identity(ConsumerPlan plan, String method) {
-        Tenure tenure = revocations.tenure(Revocations.Kind.CONSUMER, plan.name());
+        CredentialLifetime tenure = revocations.tenure(Revocations.Kind.CONSUMER, plan.name());
         return new Identity(plan, method, Set.of(), Map.of(), IdentityHeaders.lines(plan), tenure);
     }
 

@@ -10,7 +10,7 @@ import io.weir.node.state.Revocations;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
@@ -122,7 +122,7 @@ final class OidcAuthenticator implements Authenticator {
         Identity identity = identities.of(session.claims());
         return identity == null
                 ? Result.STRANGER
-                : new Result.ValidCredential(identity.during(new Tenure() {
+                : new Result.ValidCredential(identity.limitedTo(new CredentialLifetime() {
                     @Override
                     public long endMillis() {
                         return session.endMillis();

@@ -8,7 +8,7 @@ import io.weir.node.filter.auth.signature.VerificationKey;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.time.Instant;
@@ -54,13 +54,13 @@ final class SignatureKeys {
                             key,
                             read(consumer, key, parts.ports().secrets()),
                             new Authenticator.Result.ValidCredential(
-                                    owner.allowing(key.scopes()).during(tenure(key))));
+                                    owner.withScopes(key.scopes()).limitedTo(tenure(key))));
                 }
             }
         }
     }
 
-    private Tenure tenure(SignatureKey key) {
+    private CredentialLifetime tenure(SignatureKey key) {
         return revocations
                 .tenure(Revocations.Kind.SIGNATURE_KEY, key.id())
                 .until(millis(key.expires(), Long.MAX_VALUE));

@@ -62,7 +62,7 @@ final class SignedRequestCheck {
 
     /** Runs on a worker and continues on the loop. */
     private Result offload(Supplier<Result> what, UnaryOperator<Result> then) {
-        boolean taken = work.take(() -> {
+        boolean taken = work.trySubmit(() -> {
             Result found = what.get();
             exchange.loop().execute(() -> resume(then.apply(found)));
         });

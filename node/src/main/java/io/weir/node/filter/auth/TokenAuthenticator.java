@@ -11,7 +11,7 @@ import io.weir.node.state.Revocations;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Octets;
@@ -141,7 +141,7 @@ final class TokenAuthenticator implements Authenticator {
         Identity identity = identities.of(token.claims());
         Result result = identity == null
                 ? Result.InvalidCredential.because(identities.denial(token.claims()))
-                : new Result.ValidCredential(identity.during(Tenure.ENDLESS.until(token.endMillis())));
+                : new Result.ValidCredential(identity.limitedTo(CredentialLifetime.ENDLESS.until(token.endMillis())));
         token.cacheResult(this, version, result);
         return result;
     }

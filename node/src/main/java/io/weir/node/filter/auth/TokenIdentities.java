@@ -5,7 +5,7 @@ import io.weir.node.state.Revocations;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.Identity.Tenure;
+import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.policy.api.support.Claims;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
@@ -82,8 +82,8 @@ final class TokenIdentities {
                 : isNameOfAnother(subject) ? DenialReason.NAME_OF_A_CONSUMER : DenialReason.UNKNOWN_CONSUMER;
     }
 
-    private Tenure tenure(Map<String, Object> claims, String consumer) {
-        Tenure tenure = revocations.tenure(Revocations.Kind.CONSUMER, consumer);
+    private CredentialLifetime tenure(Map<String, Object> claims, String consumer) {
+        CredentialLifetime tenure = revocations.tenure(Revocations.Kind.CONSUMER, consumer);
         String id = Claims.text(claims, "jti");
         return id.isEmpty() ? tenure : tenure.and(revocations.tenure(Revocations.Kind.TOKEN, id));
     }

@@ -152,7 +152,7 @@ public final class CompressFilter implements Filter {
             long length = head.fields().contentLength();
             if (status == 304) {
                 // The response it validates may have been compressed, with a weak tag.
-                to.asIs(
+                to.passThrough(
                         status,
                         (coding.isPresent() ? lines.weakTag() : lines)
                                 .vary(ACCEPT_ENCODING)
@@ -161,9 +161,9 @@ public final class CompressFilter implements Filter {
                     || status == 101
                     || !isCompressible(lines)
                     || length >= 0 && length < filter.minBytes()) {
-                to.asIs(status, lines.bytes());
+                to.passThrough(status, lines.bytes());
             } else if (status == 206 || coding.isEmpty()) {
-                to.asIs(status, lines.vary(ACCEPT_ENCODING).bytes());
+                to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());
             } else {
                 begin(status, length, coding.get(), lines, to);
             }
@@ -184,7 +184,7 @@ public final class CompressFilter implements Filter {
         private void begin(int status, long length, ContentCoding chosen, AnswerLines lines, Answer to) {
             Compressor begun = isHead ? null : filter.compressor(chosen);
             if (begun == null && !isHead) {
-                to.asIs(status, lines.vary(ACCEPT_ENCODING).bytes());
+                to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());
                 return;
             }
             compressor = begun;
@@ -197,7 +197,7 @@ public final class CompressFilter implements Filter {
         public void onData(byte[] more, Answer to) {
             data = more;
             position = 0;
-            goesOn(to);
+            processMore(to);
         }
 
         @Override
@@ -210,7 +210,7 @@ public final class CompressFilter implements Filter {
         }
 
         @Override
-        public boolean goesOn(Answer to) {
+        public boolean processMore(Answer to) {
             Compressor known = compressor;
             if (known == null || position == data.length) {
                 return false;
@@ -232,7 +232,7 @@ public final class CompressFilter implements Filter {
         }
 
         @Override
-        public void onOver() {
+        public void onClose() {
             Compressor known = compressor;
             compressor = null;
             if (known != null) {

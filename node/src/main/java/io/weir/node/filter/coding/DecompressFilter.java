@@ -78,22 +78,22 @@ public final class DecompressFilter implements Filter {
         public void onData(byte[] data, Request to) {
             given += data.length;
             if (given > mostBytes) {
-                to.refuse(TOO_LARGE);
+                to.reject(TOO_LARGE);
             } else {
                 decoding.feed(data);
             }
         }
 
         @Override
-        public boolean goesOn(Request to) {
+        public boolean processMore(Request to) {
             try {
                 byte[] piece = decoding.next();
                 to.body(piece);
                 return piece.length > 0;
             } catch (ContentCodingException e) {
-                to.refuse(malformed(e));
+                to.reject(malformed(e));
             } catch (ContentDecoder.TooLarge e) {
-                to.refuse(TOO_LARGE);
+                to.reject(TOO_LARGE);
             }
             return false;
         }
@@ -107,7 +107,7 @@ public final class DecompressFilter implements Filter {
                 }
                 to.end();
             } catch (ContentCodingException e) {
-                to.refuse(malformed(e));
+                to.reject(malformed(e));
             }
         }
 
@@ -116,7 +116,7 @@ public final class DecompressFilter implements Filter {
         }
 
         @Override
-        public void onOver() {
+        public void onClose() {
             decoding.close();
         }
     }

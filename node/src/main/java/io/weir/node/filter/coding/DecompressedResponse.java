@@ -37,12 +37,12 @@ public final class DecompressedResponse implements AnswerTranslation {
         Optional<List<ContentCoding>> codings =
                 coded == null ? Optional.empty() : ContentEncodingHeader.codings(coded, able);
         if (status == 304) {
-            to.asIs(status, lines.weakTag().bytes());
+            to.passThrough(status, lines.weakTag().bytes());
         } else if (status == 204
                 || status == 206
                 || codings.isEmpty()
                 || codings.get().isEmpty()) {
-            to.asIs(status, lines.bytes());
+            to.passThrough(status, lines.bytes());
         } else {
             if (!isHead) {
                 decoding = new ContentDecoder(codings.get(), mostBytes, 0);
@@ -60,7 +60,7 @@ public final class DecompressedResponse implements AnswerTranslation {
     }
 
     @Override
-    public boolean goesOn(Answer to) {
+    public boolean processMore(Answer to) {
         ContentDecoder known = decoding;
         if (known == null) {
             return false;
@@ -70,7 +70,7 @@ public final class DecompressedResponse implements AnswerTranslation {
             to.body(piece);
             return piece.length > 0;
         } catch (ContentCodingException | ContentDecoder.TooLarge e) {
-            to.cut();
+            to.abort();
             return false;
         }
     }
@@ -84,12 +84,12 @@ public final class DecompressedResponse implements AnswerTranslation {
             }
             to.end(trailers);
         } catch (ContentCodingException e) {
-            to.cut();
+            to.abort();
         }
     }
 
     @Override
-    public void onOver() {
+    public void onClose() {
         ContentDecoder known = decoding;
         decoding = null;
         if (known != null) {

@@ -61,7 +61,7 @@ final class ClusterPeersTest {
         }
 
         boolean isReady(int members) {
-            return purges.caughtUp() && peers.circle().members().size() == members;
+            return purges.caughtUp() && peers.group().members().size() == members;
         }
     }
 

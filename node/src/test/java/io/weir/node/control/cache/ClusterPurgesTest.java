@@ -44,7 +44,7 @@ class ClusterPurgesTest {
         }
 
         @Override
-        public List<Figures> figures() {
+        public List<Stats> stats() {
             return List.of();
         }
     }

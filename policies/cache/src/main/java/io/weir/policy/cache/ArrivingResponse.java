@@ -34,7 +34,9 @@ record ArrivingResponse(
 
     /** Whether it also satisfies this request. */
     boolean fits(CacheRequest asked, RequestHead head) {
-        return !body.isCut() && Reuse.of(asked.control(), entry.at(System.nanoTime())) == Reuse.FRESH && isFor(head);
+        return !body.isAborted()
+                && Reuse.of(asked.control(), entry.at(System.nanoTime())) == Reuse.FRESH
+                && isFor(head);
     }
 
     /** Whether it is the right variant for this request, fresh or not. */
@@ -98,8 +100,8 @@ record ArrivingResponse(
         }
 
         @Override
-        public synchronized boolean isCut() {
-            return !searching && source.isCut();
+        public synchronized boolean isAborted() {
+            return !searching && source.isAborted();
         }
 
         @Override
@@ -116,9 +118,9 @@ record ArrivingResponse(
         }
 
         @Override
-        public boolean findRest(FilterContext reader) {
+        public boolean tryResume(FilterContext reader) {
             synchronized (this) {
-                if (searching || !source.isCut()) {
+                if (searching || !source.isAborted()) {
                     return true;
                 }
                 if (sources == MAX_SOURCES || !wanted.isProvable()) {
@@ -220,7 +222,7 @@ record ArrivingResponse(
                 return look(looks);
             }
             ArrivingResponse arriving = wanted.store.begun(flight, false);
-            if (arriving == null || arriving.body().isCut() || !arriving.isFor(exchange.head())) {
+            if (arriving == null || arriving.body().isAborted() || !arriving.isFor(exchange.head())) {
                 return look(looks + 1);
             }
             boolean same = wanted.is(arriving.entry().head(), arriving.body().length());

@@ -226,7 +226,7 @@ public final class CacheFilter implements Filter {
         store.stats.misses.increment();
         exchange.log().cache("stale-miss");
         if (!exchange.response().watch(fetch)) {
-            fetch.onOver();
+            fetch.onClose();
         }
         fetch.prepare(exchange);
         return Outcome.CONTINUE;

@@ -529,9 +529,9 @@ final class CacheStore {
                 entry.place().tags());
     }
 
-    Caches.Figures stats() {
+    Caches.Stats stats() {
         DiskTier known = disk;
-        return new Caches.Figures(
+        return new Caches.Stats(
                 policy.name(),
                 entries.count(),
                 entries.bytes(),

@@ -166,7 +166,7 @@ public final class CacheStores implements Caches {
     }
 
     @Override
-    public void tellChanges(Consumer<String> listener) {
+    public void onInvalidation(Consumer<String> listener) {
         changes = listener;
     }
 
@@ -237,7 +237,7 @@ public final class CacheStores implements Caches {
     }
 
     @Override
-    public List<Caches.Figures> figures() {
+    public List<Caches.Stats> stats() {
         return named().stream().map(CacheStore::stats).toList();
     }
 
@@ -303,8 +303,8 @@ public final class CacheStores implements Caches {
             book = newBook;
         }
 
-        PeerBook.Circle circle() {
-            return book.circle();
+        PeerBook.Group circle() {
+            return book.group();
         }
 
         String token() {

@@ -110,7 +110,7 @@ final class GrowingBody implements LiveAnswer.Body {
     }
 
     @Override
-    public synchronized boolean isCut() {
+    public synchronized boolean isAborted() {
         return cut;
     }
 

@@ -113,10 +113,10 @@ public final class InvalidationFilter implements Filter {
         }
 
         @Override
-        public void onOver() {}
+        public void onClose() {}
 
         @Override
-        public boolean wantsRest() {
+        public boolean needsRest() {
             return false;
         }
     }

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook.CachePeer;
-import io.weir.policy.api.PeerBook.PeerAnswer;
+import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Receives a response from a peer's cache and feeds a pending fetch, like {@link UpstreamFetch}. Confined to one loop. */
-final class PeerTransfer implements PeerAnswer {
+final class PeerTransfer implements PeerReplyListener {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Limit on consecutive probes that get no connection: about eight seconds. */
@@ -95,7 +95,7 @@ final class PeerTransfer implements PeerAnswer {
     }
 
     @Override
-    public void onSign() {
+    public void onProgress() {
         flight.onPeerProgress();
         told.waiting();
     }
@@ -198,7 +198,7 @@ final class PeerTransfer implements PeerAnswer {
     }
 
     /** Probes whether the peer is still alive. */
-    private final class LivenessProbe implements PeerAnswer {
+    private final class LivenessProbe implements PeerReplyListener {
         @Override
         public void onHead(ParsedResponse anything) {
             doubted = false;
@@ -226,7 +226,7 @@ final class PeerTransfer implements PeerAnswer {
         }
 
         @Override
-        public void onNotAsked() {
+        public void onNotSent() {
             if (++unknown == MAX_UNKNOWN) {
                 onFailure();
             } else {

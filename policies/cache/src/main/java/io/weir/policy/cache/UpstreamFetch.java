@@ -66,7 +66,7 @@ final class UpstreamFetch implements AnswerWatch {
             flight.fetching(request.route().maxResponseNanos());
         }
         if (!request.response().watch(this)) {
-            onOver();
+            onClose();
         }
         prepare(request);
     }
@@ -259,7 +259,7 @@ final class UpstreamFetch implements AnswerWatch {
     }
 
     @Override
-    public void onOver() {
+    public void onClose() {
         complete();
         CachedResponse known = stale;
         if (known != null) {
@@ -281,7 +281,7 @@ final class UpstreamFetch implements AnswerWatch {
     }
 
     @Override
-    public boolean wantsRest() {
+    public boolean needsRest() {
         return filling.isActive();
     }
 
@@ -349,12 +349,12 @@ final class UpstreamFetch implements AnswerWatch {
         }
 
         @Override
-        public void onOver() {
-            fetch.onOver();
+        public void onClose() {
+            fetch.onClose();
         }
 
         @Override
-        public boolean wantsRest() {
+        public boolean needsRest() {
             return false;
         }
     }

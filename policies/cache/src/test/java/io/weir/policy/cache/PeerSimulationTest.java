@@ -12,7 +12,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.PeerAnswer;
+import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.policy.cache.CacheStores.CachePeers;
@@ -184,8 +184,8 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public Circle circle() {
-            return new Circle(name, new ArrayList<>(nodes.keySet()));
+        public Group group() {
+            return new Group(name, new ArrayList<>(nodes.keySet()));
         }
 
         @Override
@@ -256,7 +256,7 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void askPeer(PeerBook.CachePeer peer, byte[] request, Duration patience, PeerAnswer answer) {
+        public void askPeer(PeerBook.CachePeer peer, byte[] request, Duration patience, PeerReplyListener answer) {
             Node other = nodes.get(peer.member());
             Call call = new Call(node, other, answer);
             calls.add(call);
@@ -265,7 +265,7 @@ final class PeerSimulationTest {
                 return;
             }
             Sim there = new Sim(other, request, done -> done.sendTo(node, answer));
-            there.sign = () -> there.send(node, answer, answer::onSign);
+            there.sign = () -> there.send(node, answer, answer::onProgress);
             schedule.add(() -> there.start(other.door));
             PeerSimulationTest.this.watch(call);
         }
@@ -302,7 +302,7 @@ final class PeerSimulationTest {
             return text.replaceFirst("\r\n", "\r\n" + fields).getBytes(StandardCharsets.ISO_8859_1);
         }
 
-        private void sendTo(Node asker, PeerAnswer answer) {
+        private void sendTo(Node asker, PeerReplyListener answer) {
             byte[] lines = responseHead();
             send(asker, answer, () -> {
                 ParsedResponse parsed = new ParsedResponse();
@@ -313,7 +313,7 @@ final class PeerSimulationTest {
             });
         }
 
-        private void sendBody(Node asker, PeerAnswer answer, long position) {
+        private void sendBody(Node asker, PeerReplyListener answer, long position) {
             LiveAnswer arriving = live;
             ServedAnswer whole = served;
             if (arriving == null) {
@@ -330,7 +330,7 @@ final class PeerSimulationTest {
             arriving.body().await(position, node.loop, () -> {
                 byte[] part = copy(arriving.body().from(position, 3));
                 if (part.length == 0) {
-                    if (arriving.body().isCut()) {
+                    if (arriving.body().isAborted()) {
                         fail(asker, answer);
                     }
                     return;
@@ -347,7 +347,7 @@ final class PeerSimulationTest {
             });
         }
 
-        private void send(Node asker, PeerAnswer answer, Runnable step) {
+        private void send(Node asker, PeerReplyListener answer, Runnable step) {
             if (!node.dead) {
                 asker.loop.execute(() -> {
                     if (!asker.dead && !over.contains(answer)) {
@@ -434,17 +434,17 @@ final class PeerSimulationTest {
     private final class Call {
         private final Node from;
         private final @Nullable Node to;
-        private final PeerAnswer answer;
+        private final PeerReplyListener answer;
         private long heard = schedule.now;
 
-        Call(Node from, @Nullable Node to, PeerAnswer answer) {
+        Call(Node from, @Nullable Node to, PeerReplyListener answer) {
             this.from = from;
             this.to = to;
             this.answer = answer;
         }
     }
 
-    private void heard(PeerAnswer answer) {
+    private void heard(PeerReplyListener answer) {
         calls.stream().filter(call -> call.answer == answer).forEach(call -> call.heard = schedule.now);
     }
 
@@ -489,8 +489,8 @@ final class PeerSimulationTest {
     private Schedule schedule = new Schedule(0);
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final List<Call> calls = new ArrayList<>();
-    private final List<PeerAnswer> answering = new ArrayList<>();
-    private final List<PeerAnswer> over = new ArrayList<>();
+    private final List<PeerReplyListener> answering = new ArrayList<>();
+    private final List<PeerReplyListener> over = new ArrayList<>();
     private final Map<String, Purge> purges = new LinkedHashMap<>();
     private int version;
     private int origin;
@@ -498,12 +498,12 @@ final class PeerSimulationTest {
     private int cut;
     private boolean slow;
 
-    private void finish(PeerAnswer answer) {
+    private void finish(PeerReplyListener answer) {
         over.add(answer);
         calls.removeIf(call -> call.answer == answer);
     }
 
-    private void fail(Node asker, PeerAnswer answer) {
+    private void fail(Node asker, PeerReplyListener answer) {
         asker.loop.execute(() -> {
             if (!asker.dead && !over.contains(answer)) {
                 finish(answer);
@@ -538,7 +538,7 @@ final class PeerSimulationTest {
         steps.add(() -> watch.onData(body.substring(4).getBytes(US_ASCII)));
         steps.add(() -> {
             watch.onEnd();
-            watch.onOver();
+            watch.onClose();
             exchange.served = new ServedAnswer(head, ByteBuffer.wrap(body.getBytes(US_ASCII)), true);
             exchange.answered.accept(exchange);
         });
@@ -572,7 +572,7 @@ final class PeerSimulationTest {
             text.append(new String(copy(body.from(text.length(), 5)), US_ASCII));
             if (text.length() == body.length()) {
                 judge(done.node, text.toString(), floor);
-            } else if (body.isCut() && !body.from(text.length(), 1).hasRemaining() && !body.findRest(done)) {
+            } else if (body.isAborted() && !body.from(text.length(), 1).hasRemaining() && !body.tryResume(done)) {
                 done.node.open--;
                 cut++;
             } else {

@@ -126,7 +126,7 @@ public final class GraphqlFilter implements Filter {
         } catch (GraphqlRejection e) {
             return deny(exchange, e.problem());
         }
-        boolean taken = workers.take(() -> work(exchange, source));
+        boolean taken = workers.trySubmit(() -> work(exchange, source));
         return taken ? Outcome.WAIT : deny(exchange, GraphqlProblems.OVERLOADED);
     }
 

@@ -144,7 +144,7 @@ public final class TranscodeFilter implements Filter {
         }
         String query = query(exchange);
         String type = type(exchange);
-        boolean taken = workers.take(() -> {
+        boolean taken = workers.trySubmit(() -> {
             Transcoder.Result result = transcoder.call(found, query, body, type);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, found.value(), result)));
         });

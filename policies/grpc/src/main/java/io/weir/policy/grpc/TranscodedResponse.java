@@ -187,8 +187,8 @@ final class TranscodedResponse implements AnswerTranslation {
             written(bytes).send(to);
             return;
         }
-        Executor later = to.later();
-        boolean taken = workers.take(() -> {
+        Executor later = to.suspend();
+        boolean taken = workers.trySubmit(() -> {
             DeferredJson written = written(bytes);
             later.execute(() -> written.send(to));
         });
@@ -243,7 +243,7 @@ final class TranscodedResponse implements AnswerTranslation {
 
     private void bad(String why, Answer to) {
         if (begun) {
-            to.cut();
+            to.abort();
             return;
         }
         problem(BAD_ANSWER.withDetail(why), to);

@@ -16,8 +16,8 @@ final class Collected implements AnswerTranslation.Answer {
     private int status;
     private String lines = "";
     private boolean ended;
-    private boolean cut;
-    private @Nullable Runnable later;
+    private boolean abort;
+    private @Nullable Runnable suspend;
 
     /** Of {@code lines}, each without its end. */
     static ParsedResponse head(int status, String... lines) {
@@ -43,7 +43,7 @@ final class Collected implements AnswerTranslation.Answer {
     }
 
     @Override
-    public void asIs(int newStatus, byte[] newLines) {
+    public void passThrough(int newStatus, byte[] newLines) {
         head(newStatus, newLines);
     }
 
@@ -62,31 +62,31 @@ final class Collected implements AnswerTranslation.Answer {
     }
 
     @Override
-    public Executor later() {
+    public Executor suspend() {
         return said -> {
-            assertThat(later).as("said once").isNull();
-            later = said;
+            assertThat(suspend).as("said once").isNull();
+            suspend = said;
         };
     }
 
-    /** What {@link #later} was told. */
+    /** What {@link #suspend} was told. */
     void runLater() {
-        assertThat(later).isNotNull();
-        Objects.requireNonNull(later).run();
+        assertThat(suspend).isNotNull();
+        Objects.requireNonNull(suspend).run();
     }
 
     @Override
-    public void cut() {
+    public void abort() {
         assertThat(isOver()).isFalse();
-        cut = true;
+        abort = true;
     }
 
     boolean isOver() {
-        return ended || cut;
+        return ended || abort;
     }
 
     boolean isCut() {
-        return cut;
+        return abort;
     }
 
     int status() {

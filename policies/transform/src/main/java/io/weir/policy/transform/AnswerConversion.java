@@ -47,7 +47,7 @@ final class AnswerConversion implements AnswerTranslation {
         Conversion found = lines.status() == 206 ? null : plan.conversion(lines);
         if (found == null) {
             boolean converted = lines.status() == 304 && plan.converts();
-            to.asIs(lines.status(), bytes((converted ? lines.others() : lines.same()) + plan.vary()));
+            to.passThrough(lines.status(), bytes((converted ? lines.others() : lines.same()) + plan.vary()));
         } else if (head || empty && !found.acceptsEmptyBody()) {
             to.head(
                     lines.status(),
@@ -84,7 +84,7 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     @Override
-    public boolean goesOn(Answer to) {
+    public boolean processMore(Answer to) {
         StreamedBody<Answer> pieces = stream;
         return pieces != null && pieces.convertNext(to);
     }
@@ -113,8 +113,8 @@ final class AnswerConversion implements AnswerTranslation {
             converted(known, bytes, status).send(to);
             return;
         }
-        Executor later = to.later();
-        boolean taken = workers.take(() -> {
+        Executor later = to.suspend();
+        boolean taken = workers.trySubmit(() -> {
             DeferredConversion result = converted(known, bytes, status);
             later.execute(() -> result.send(to));
         });
@@ -167,7 +167,7 @@ final class AnswerConversion implements AnswerTranslation {
         @Override
         public void refuse(Problem problem, boolean begun, Answer to) {
             if (begun) {
-                to.cut();
+                to.abort();
             } else {
                 AnswerConversion.this.problem(problem, to);
             }

@@ -61,7 +61,7 @@ final class RequestBodyConverter {
         if (body.length <= conversion.mostOnLoop()) {
             return converted(exchange, conversion, body, refusal).conclude();
         }
-        boolean taken = workers.take(() -> {
+        boolean taken = workers.trySubmit(() -> {
             Conclusion conclusion = converted(exchange, conversion, body, refusal);
             exchange.loop().execute(() -> exchange.resume(conclusion.conclude()));
         });
@@ -121,7 +121,7 @@ final class RequestBodyConverter {
 
             @Override
             public void refuse(Problem problem, boolean begun, Request to) {
-                to.refuse(problem);
+                to.reject(problem);
             }
         }
 
@@ -132,7 +132,7 @@ final class RequestBodyConverter {
         }
 
         @Override
-        public boolean goesOn(Request to) {
+        public boolean processMore(Request to) {
             return items.convertNext(to);
         }
 

@@ -139,8 +139,8 @@ final class StreamedBody<T extends BodyTranslation.Body> {
     }
 
     private void large(byte[] text, T to, boolean last) {
-        Executor later = to.later();
-        boolean taken = workers.take(() -> {
+        Executor later = to.suspend();
+        boolean taken = workers.trySubmit(() -> {
             DeferredOutput<T> told = converted(text, last);
             later.execute(() -> told.send(to));
         });

@@ -50,7 +50,7 @@ final class BodyCheckRunner {
                 return conclude(exchange, problem);
             }
         }
-        boolean taken = workers.take(() -> {
+        boolean taken = workers.trySubmit(() -> {
             Problem problem = check.check(body, WORKER_STEPS + STEPS_PER_BYTE * body.length);
             exchange.loop().execute(() -> exchange.resume(conclude(exchange, problem)));
         });

@@ -10,7 +10,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.PeerAnswer;
+import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.RequestTranslation;
@@ -112,7 +112,7 @@ public interface StubContext
     }
 
     @Override
-    default void askPeer(PeerBook.CachePeer peer, byte[] request, Duration timeout, PeerAnswer callback) {
+    default void askPeer(PeerBook.CachePeer peer, byte[] request, Duration timeout, PeerReplyListener callback) {
         throw new UnsupportedOperationException();
     }
 

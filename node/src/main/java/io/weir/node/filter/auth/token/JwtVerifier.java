@@ -134,7 +134,7 @@ final class JwtVerifier implements TokenValidator {
         if (candidates.stream().allMatch(JwsKey::isQuick)) {
             return decide(question, keys, candidates);
         }
-        boolean taken = workers.take(() -> {
+        boolean taken = workers.trySubmit(() -> {
             Outcome outcome = decide(question, keys, candidates);
             question.loop.execute(() -> question.complete(outcome));
         });
