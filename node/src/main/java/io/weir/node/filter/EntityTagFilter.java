@@ -3,10 +3,10 @@ package io.weir.node.filter;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.HttpDate;
 import io.weir.protocol.http.value.MarkedTags;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +97,7 @@ public final class EntityTagFilter implements Filter {
     private record Marking(String digest) implements AnswerTranslation {
         @Override
         public void onHead(ParsedResponse head, Answer to) {
-            AnswerLines lines = AnswerLines.of(head);
+            ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             @Nullable String changed = lines.value("last-modified");
             long date = changed == null ? HttpDate.NONE : HttpDate.parse(changed, System.currentTimeMillis() / 1000);
             String marked = MarkedTags.mark(lines.value("etag"), date, digest);

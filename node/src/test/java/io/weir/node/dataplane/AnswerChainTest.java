@@ -12,8 +12,8 @@ import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.testkit.Await;
-import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -43,7 +43,7 @@ final class AnswerChainTest {
         public void onHead(ParsedResponse head, Answer to) {
             to.head(
                     head.status(),
-                    AnswerLines.of(head).otherBody().add("X-By", name).bytes());
+                    ResponseHeaderLines.of(head).otherBody().add("X-By", name).bytes());
         }
 
         @Override

@@ -8,10 +8,10 @@ import io.weir.node.decide.coding.AcceptEncoding;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 import io.weir.protocol.http.value.MediaTypes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -147,7 +147,7 @@ public final class CompressFilter implements Filter {
 
         @Override
         public void onHead(ParsedResponse head, Answer to) {
-            AnswerLines lines = AnswerLines.of(head);
+            ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             int status = head.status();
             long length = head.fields().contentLength();
             if (status == 304) {
@@ -170,7 +170,7 @@ public final class CompressFilter implements Filter {
         }
 
         /** Some responses must not be transformed (RFC 9110 §7.7, RFC 9111 §5.2.2.6). */
-        private boolean isCompressible(AnswerLines lines) {
+        private boolean isCompressible(ResponseHeaderLines lines) {
             String type = lines.value("content-type");
             String coded = lines.joined("content-encoding");
             boolean plain = coded == null || coded.isBlank() || coded.equalsIgnoreCase("identity");
@@ -181,7 +181,7 @@ public final class CompressFilter implements Filter {
                     && !lines.hasDirective("no-transform");
         }
 
-        private void begin(int status, long length, ContentCoding chosen, AnswerLines lines, Answer to) {
+        private void begin(int status, long length, ContentCoding chosen, ResponseHeaderLines lines, Answer to) {
             Compressor begun = isHead ? null : filter.compressor(chosen);
             if (begun == null && !isHead) {
                 to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());

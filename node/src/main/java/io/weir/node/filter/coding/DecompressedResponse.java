@@ -3,8 +3,8 @@ package io.weir.node.filter.coding;
 import io.weir.config.model.ContentCoding;
 import io.weir.node.filter.coding.Decompressor.ContentCodingException;
 import io.weir.policy.api.AnswerTranslation;
-import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public final class DecompressedResponse implements AnswerTranslation {
 
     @Override
     public void onHead(ParsedResponse head, Answer to) {
-        AnswerLines lines = AnswerLines.of(head);
+        ResponseHeaderLines lines = ResponseHeaderLines.of(head);
         int status = head.status();
         String coded = lines.joined("content-encoding");
         List<ContentCoding> able = Arrays.stream(ContentCoding.values())

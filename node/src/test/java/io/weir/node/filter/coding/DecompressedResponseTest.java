@@ -11,8 +11,8 @@ import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
-import io.weir.protocol.http.AnswerLines;
 import io.weir.protocol.http.ParsedResponse;
+import io.weir.protocol.http.ResponseHeaderLines;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ final class DecompressedResponseTest {
 
         @Override
         public void onHead(ParsedResponse answer, Answer to) {
-            head = new String(AnswerLines.of(answer).otherBody().bytes(), StandardCharsets.ISO_8859_1);
+            head = new String(ResponseHeaderLines.of(answer).otherBody().bytes(), StandardCharsets.ISO_8859_1);
         }
 
         @Override

@@ -7,18 +7,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Editable header lines for deriving one response from another. Not thread-safe. */
-public final class AnswerLines {
+public final class ResponseHeaderLines {
     private final List<Line> lines;
 
     /** @param name in lower case */
     private record Line(String name, String text) {}
 
-    private AnswerLines(List<Line> lines) {
+    private ResponseHeaderLines(List<Line> lines) {
         this.lines = lines;
     }
 
     /** All headers in order. Hop-by-hop headers are dropped later, by the connection's writer. */
-    public static AnswerLines of(ParsedResponse head) {
+    public static ResponseHeaderLines of(ParsedResponse head) {
         FieldTable fields = head.fields();
         byte[] buffer = head.buffer();
         List<Line> lines = new ArrayList<>(fields.count() + 2);
@@ -27,7 +27,7 @@ public final class AnswerLines {
                     text(buffer, fields.nameStart(field), fields.nameEnd(field)).toLowerCase(Locale.ROOT),
                     text(buffer, fields.nameStart(field), fields.valueEnd(field))));
         }
-        return new AnswerLines(lines);
+        return new ResponseHeaderLines(lines);
     }
 
     private static String text(byte[] buffer, int start, int end) {
@@ -61,20 +61,20 @@ public final class AnswerLines {
     }
 
     /** Removes the headers. */
-    public AnswerLines drop(String... names) {
+    public ResponseHeaderLines drop(String... names) {
         List<String> dropped = List.of(names);
         lines.removeIf(line -> dropped.contains(line.name()));
         return this;
     }
 
     /** Appends a header. {@code name} keeps its case; the value must not contain line breaks. */
-    public AnswerLines add(String name, String value) {
+    public ResponseHeaderLines add(String name, String value) {
         lines.add(new Line(name.toLowerCase(Locale.ROOT), name + ": " + value));
         return this;
     }
 
     /** Replaces all headers with this name. */
-    public AnswerLines set(String name, String value) {
+    public ResponseHeaderLines set(String name, String value) {
         return drop(name.toLowerCase(Locale.ROOT)).add(name, value);
     }
 
@@ -82,14 +82,14 @@ public final class AnswerLines {
      * Prepares for a different body: removes length, framing, digest and range headers, and weakens the entity tag (RFC
      * 9110 §8.8.1).
      */
-    public AnswerLines otherBody() {
+    public ResponseHeaderLines otherBody() {
         return drop("content-length", "transfer-encoding", "accept-ranges", "content-md5", "digest")
                 .drop("content-digest", "repr-digest", "content-range")
                 .weakTag();
     }
 
     /** Weakens a strong entity tag. */
-    public AnswerLines weakTag() {
+    public ResponseHeaderLines weakTag() {
         String tag = value("etag");
         return tag == null || !tag.startsWith("\"") ? this : set("ETag", "W/" + tag);
     }
@@ -109,7 +109,7 @@ public final class AnswerLines {
     }
 
     /** Adds the request header to {@code Vary}. */
-    public AnswerLines vary(String field) {
+    public ResponseHeaderLines vary(String field) {
         return varies(field) ? this : add("Vary", field);
     }
 
