@@ -43,7 +43,10 @@ final class AnswerChainTest {
         public void onHead(ParsedResponse head, Answer to) {
             to.head(
                     head.status(),
-                    ResponseHeaderLines.of(head).otherBody().add("X-By", name).bytes());
+                    ResponseHeaderLines.of(head)
+                            .onBodyReplaced()
+                            .add("X-By", name)
+                            .bytes());
         }
 
         @Override

@@ -56,7 +56,7 @@ record SampleHead(Method method, String host, String path, String query, byte[] 
     }
 
     @Override
-    public int fieldCount() {
+    public int headerCount() {
         return 0;
     }
 

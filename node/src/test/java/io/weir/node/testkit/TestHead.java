@@ -154,7 +154,7 @@ public final class TestHead implements RequestHead {
     }
 
     @Override
-    public int fieldCount() {
+    public int headerCount() {
         return fields.size();
     }
 

@@ -27,7 +27,7 @@ public final class FieldName {
 
     /** Whether {@code buffer[start, end)} equals this name, ignoring case. */
     public boolean matches(byte[] buffer, int start, int end) {
-        return Octets.same(buffer, start, end, lower) || loose && matchesLoosely(buffer, start, end);
+        return Octets.equalsIgnoreCase(buffer, start, end, lower) || loose && matchesLoosely(buffer, start, end);
     }
 
     private boolean matchesLoosely(byte[] buffer, int start, int end) {

@@ -21,8 +21,8 @@ public final class FieldTable {
     private boolean chunked;
     private boolean close;
     private boolean keepAlive;
-    private boolean namesMore;
-    private boolean asksUpgrade;
+    private boolean connectionNamesHeaders;
+    private boolean requestsUpgrade;
     private int upgrade;
     int hosts;
     int host;
@@ -36,8 +36,8 @@ public final class FieldTable {
         chunked = false;
         close = false;
         keepAlive = false;
-        namesMore = false;
-        asksUpgrade = false;
+        connectionNamesHeaders = false;
+        requestsUpgrade = false;
         upgrade = -1;
         hosts = 0;
         host = -1;
@@ -97,10 +97,10 @@ public final class FieldTable {
         ranges[at + 3] = valueEnd;
         ranges[at + 4] = known;
         count++;
-        return known == KnownField.OTHER ? null : understand(known, valueStart, valueEnd);
+        return known == KnownField.OTHER ? null : interpret(known, valueStart, valueEnd);
     }
 
-    private @Nullable HeadFault understand(int known, int start, int end) {
+    private @Nullable HeadFault interpret(int known, int start, int end) {
         return switch (known) {
             case KnownField.HOST -> {
                 hosts++;
@@ -145,8 +145,9 @@ public final class FieldTable {
         if (chunked) {
             return HeadFault.BAD_CODING;
         }
-        if (!Octets.same(buffer, start, end, CHUNKED)) {
-            boolean more = end - start > CHUNKED.length && Octets.same(buffer, end - CHUNKED.length, end, CHUNKED);
+        if (!Octets.equalsIgnoreCase(buffer, start, end, CHUNKED)) {
+            boolean more =
+                    end - start > CHUNKED.length && Octets.equalsIgnoreCase(buffer, end - CHUNKED.length, end, CHUNKED);
             return more && isSeparator(buffer[end - CHUNKED.length - 1])
                     ? HeadFault.UNKNOWN_CODING
                     : HeadFault.BAD_CODING;
@@ -174,14 +175,14 @@ public final class FieldTable {
     }
 
     private void option(int from, int to) {
-        if (Octets.same(buffer, from, to, CLOSE)) {
+        if (Octets.equalsIgnoreCase(buffer, from, to, CLOSE)) {
             close = true;
-        } else if (Octets.same(buffer, from, to, KEEP_ALIVE)) {
+        } else if (Octets.equalsIgnoreCase(buffer, from, to, KEEP_ALIVE)) {
             keepAlive = true;
         } else {
             int known = KnownField.of(buffer, from, to);
-            namesMore |= known == KnownField.OTHER;
-            asksUpgrade |= known == KnownField.UPGRADE;
+            connectionNamesHeaders |= known == KnownField.OTHER;
+            requestsUpgrade |= known == KnownField.UPGRADE;
         }
     }
 
@@ -236,13 +237,13 @@ public final class FieldTable {
     }
 
     /** {@code Connection: upgrade}, without which {@code Upgrade} is ignored (RFC 9110 §7.8). */
-    public boolean asksUpgrade() {
-        return asksUpgrade;
+    public boolean requestsUpgrade() {
+        return requestsUpgrade;
     }
 
     /** Whether the header's value equals {@code lower}, ignoring case. */
     public boolean valueIs(int field, byte[] lower) {
-        return Octets.same(buffer, valueStart(field), valueEnd(field), lower);
+        return Octets.equalsIgnoreCase(buffer, valueStart(field), valueEnd(field), lower);
     }
 
     /** -1 when there is none. */
@@ -266,7 +267,7 @@ public final class FieldTable {
 
     /** Whether {@code Connection} marks this header as hop-by-hop. */
     public boolean isNamedByConnection(int field) {
-        if (!namesMore || known(field) != KnownField.OTHER) {
+        if (!connectionNamesHeaders || known(field) != KnownField.OTHER) {
             return false;
         }
         for (int i = 0; i < count; i++) {

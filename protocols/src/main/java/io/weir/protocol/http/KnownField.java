@@ -83,13 +83,13 @@ public final class KnownField {
         if (length <= MAX_LENGTH) {
             byte[][] candidates = BYTES[length];
             for (int i = 0; i < candidates.length; i++) {
-                if (Octets.same(buffer, start, end, candidates[i])) {
+                if (Octets.equalsIgnoreCase(buffer, start, end, candidates[i])) {
                     return NUMBERS[length][i];
                 }
             }
         }
-        boolean forwarded =
-                length > X_FORWARDED.length && Octets.same(buffer, start, start + X_FORWARDED.length, X_FORWARDED);
+        boolean forwarded = length > X_FORWARDED.length
+                && Octets.equalsIgnoreCase(buffer, start, start + X_FORWARDED.length, X_FORWARDED);
         return forwarded ? X_FORWARDED_MORE : isLookalike(buffer, start, end) ? LOOKALIKE : OTHER;
     }
 

@@ -68,7 +68,7 @@ public final class Octets {
     }
 
     /** Whether {@code buffer[start, end)} equals {@code lower}, ignoring case. */
-    public static boolean same(byte[] buffer, int start, int end, byte[] lower) {
+    public static boolean equalsIgnoreCase(byte[] buffer, int start, int end, byte[] lower) {
         if (end - start != lower.length) {
             return false;
         }

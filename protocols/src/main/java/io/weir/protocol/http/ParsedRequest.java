@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 public final class ParsedRequest implements RequestHead {
     private static final byte[] NO_ADDRESS = new byte[4];
 
-    final FieldTable fields = new FieldTable();
+    final FieldTable headers = new FieldTable();
     byte[] buffer;
     Method method = Method.OTHER;
     int methodEnd;
@@ -32,7 +32,7 @@ public final class ParsedRequest implements RequestHead {
     }
 
     void clear() {
-        fields.clear(buffer);
+        headers.clear(buffer);
         method = Method.OTHER;
         methodStart = 0;
         methodEnd = 0;
@@ -67,8 +67,8 @@ public final class ParsedRequest implements RequestHead {
         clientAddress = address;
     }
 
-    public FieldTable fields() {
-        return fields;
+    public FieldTable headers() {
+        return headers;
     }
 
     /** Whether it is HTTP/1.0. */
@@ -103,7 +103,7 @@ public final class ParsedRequest implements RequestHead {
 
     /** Whether the client keeps the connection for another request (RFC 9112 §9.3). */
     public boolean keepsConnection() {
-        return http10 ? fields.keepAlive() && !fields.close() : !fields.close();
+        return http10 ? headers.keepAlive() && !headers.close() : !headers.close();
     }
 
     @Override
@@ -152,28 +152,28 @@ public final class ParsedRequest implements RequestHead {
     }
 
     @Override
-    public int fieldCount() {
-        return fields.count();
+    public int headerCount() {
+        return headers.count();
     }
 
     @Override
     public int nameStart(int field) {
-        return fields.nameStart(field);
+        return headers.nameStart(field);
     }
 
     @Override
     public int nameEnd(int field) {
-        return fields.nameEnd(field);
+        return headers.nameEnd(field);
     }
 
     @Override
     public int valueStart(int field) {
-        return fields.valueStart(field);
+        return headers.valueStart(field);
     }
 
     @Override
     public int valueEnd(int field) {
-        return fields.valueEnd(field);
+        return headers.valueEnd(field);
     }
 
     @Override

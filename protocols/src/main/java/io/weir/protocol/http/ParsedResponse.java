@@ -16,7 +16,7 @@ public final class ParsedResponse {
     private static final byte[] VERSION = Octets.ascii("HTTP/1.");
     private static final int REASON = 13;
 
-    private final FieldTable fields = new FieldTable();
+    private final FieldTable headers = new FieldTable();
     private byte[] buffer = new byte[0];
     private int status;
     private int reasonStart;
@@ -27,7 +27,7 @@ public final class ParsedResponse {
     /** Parses {@code bytes[0, limit)} from the start. Returns the end of the head, {@link #MORE} or {@link #BAD}. */
     public int parse(byte[] bytes, int limit) {
         buffer = bytes;
-        fields.clear(bytes);
+        headers.clear(bytes);
         int line = 0;
         for (int i = 0; i < limit; i++) {
             if (bytes[i] == '\n') {
@@ -36,11 +36,11 @@ public final class ParsedResponse {
                 }
                 int end = i - 1;
                 if (end == line && line > 0) {
-                    fields.endAt(line);
+                    headers.endAt(line);
                     // HTTP/1.0 has no transfer codings, so the framing is ambiguous (RFC 9112 §6.1).
-                    return http10 && fields.chunked() ? bad(HeadFault.BAD_CODING) : i + 1;
+                    return http10 && headers.chunked() ? bad(HeadFault.BAD_CODING) : i + 1;
                 }
-                fault = line == 0 ? statusLine(end) : fields.add(line, end);
+                fault = line == 0 ? statusLine(end) : headers.add(line, end);
                 if (fault != null) {
                     return BAD;
                 }
@@ -94,8 +94,8 @@ public final class ParsedResponse {
         return buffer;
     }
 
-    public FieldTable fields() {
-        return fields;
+    public FieldTable headers() {
+        return headers;
     }
 
     /** 100 to 599. */
@@ -114,6 +114,6 @@ public final class ParsedResponse {
 
     /** Whether this response allows connection reuse. */
     public boolean keepsConnection() {
-        return http10 ? fields.keepAlive() && !fields.close() : !fields.close();
+        return http10 ? headers.keepAlive() && !headers.close() : !headers.close();
     }
 }

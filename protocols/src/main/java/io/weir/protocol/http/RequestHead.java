@@ -44,7 +44,7 @@ public interface RequestHead {
         return text(pathStart(), pathEnd());
     }
 
-    int fieldCount();
+    int headerCount();
 
     int nameStart(int field);
 
@@ -64,7 +64,7 @@ public interface RequestHead {
     /** Index of the first header called {@code name} at or after {@code from}, or -1. */
     default int indexOf(FieldName name, int from) {
         byte[] buffer = buffer();
-        for (int i = from, n = fieldCount(); i < n; i++) {
+        for (int i = from, n = headerCount(); i < n; i++) {
             if (name.matches(buffer, nameStart(i), nameEnd(i))) {
                 return i;
             }
@@ -73,7 +73,7 @@ public interface RequestHead {
     }
 
     /** The first value of {@code name} (ISO-8859-1), or null. Allocates; avoid on the hot path. */
-    default @Nullable String field(FieldName name) {
+    default @Nullable String header(FieldName name) {
         int i = indexOf(name, 0);
         return i < 0 ? null : text(valueStart(i), valueEnd(i));
     }

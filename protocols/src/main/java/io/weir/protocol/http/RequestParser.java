@@ -58,7 +58,7 @@ public final class RequestParser {
     public void reserve(int more) {
         if (head.buffer.length - limit < more) {
             head.buffer = Arrays.copyOf(head.buffer, Math.max(head.buffer.length * 2, limit + more));
-            head.fields.moved(head.buffer);
+            head.headers.moved(head.buffer);
         }
     }
 
@@ -133,11 +133,11 @@ public final class RequestParser {
             requestLineRead = end > start;
             fault = end > start ? requestLine(start, end) : null;
         } else if (end == start) {
-            head.fields.endAt(start);
+            head.headers.endAt(start);
             fault = complete();
             return true;
         } else {
-            fault = head.fields.count() == fieldLimit ? HeadFault.TOO_MANY_FIELDS : head.fields.add(start, end);
+            fault = head.headers.count() == fieldLimit ? HeadFault.TOO_MANY_FIELDS : head.headers.add(start, end);
         }
         return fault != null;
     }
@@ -197,10 +197,10 @@ public final class RequestParser {
             while (path < end && bytes[path] != '/' && bytes[path] != '?') {
                 path++;
             }
-            head.hostEnd = HostForm.normalise(bytes, authority, path);
+            head.hostEnd = HostNormalizer.normalise(bytes, authority, path);
             head.authorityStart = authority;
             head.authorityEnd = path;
-            if (head.hostEnd == HostForm.BAD) {
+            if (head.hostEnd == HostNormalizer.BAD) {
                 return HeadFault.BAD_TARGET;
             }
         }
@@ -208,10 +208,11 @@ public final class RequestParser {
     }
 
     private static int afterScheme(byte[] bytes, int start, int end) {
-        if (end - start > HTTP.length && Octets.same(bytes, start, start + HTTP.length, HTTP)) {
+        if (end - start > HTTP.length && Octets.equalsIgnoreCase(bytes, start, start + HTTP.length, HTTP)) {
             return start + HTTP.length;
         }
-        boolean https = end - start > HTTPS.length && Octets.same(bytes, start, start + HTTPS.length, HTTPS);
+        boolean https =
+                end - start > HTTPS.length && Octets.equalsIgnoreCase(bytes, start, start + HTTPS.length, HTTPS);
         return https ? start + HTTPS.length : -1;
     }
 
@@ -243,7 +244,7 @@ public final class RequestParser {
     }
 
     private @Nullable HeadFault complete() {
-        FieldTable fields = head.fields;
+        FieldTable fields = head.headers;
         if (fields.chunked() && head.http10) {
             return HeadFault.BAD_CODING; // HTTP/1.0 has no transfer codings
         }
@@ -252,8 +253,8 @@ public final class RequestParser {
         }
         int start = fields.valueStart(fields.host);
         int end = fields.valueEnd(fields.host);
-        int hostEnd = HostForm.normalise(head.buffer, start, end);
-        if (hostEnd == HostForm.BAD) {
+        int hostEnd = HostNormalizer.normalise(head.buffer, start, end);
+        if (hostEnd == HostNormalizer.BAD) {
             return HeadFault.BAD_HOST;
         }
         // The authority of an absolute target overrides the Host header (RFC 9112 §3.2.2).
@@ -299,10 +300,10 @@ public final class RequestParser {
     }
 
     /** Parses an authority without user info: a name, IPv4 or bracketed IPv6 address, and an optional port. */
-    private static final class HostForm {
+    private static final class HostNormalizer {
         static final int BAD = -1;
 
-        private HostForm() {}
+        private HostNormalizer() {}
 
         /**
          * Lower-cases {@code buffer[start, end)} and returns the end of the host, or {@link #BAD}. Excludes a trailing dot

@@ -19,7 +19,7 @@ public final class ResponseHeaderLines {
 
     /** All headers in order. Hop-by-hop headers are dropped later, by the connection's writer. */
     public static ResponseHeaderLines of(ParsedResponse head) {
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         byte[] buffer = head.buffer();
         List<Line> lines = new ArrayList<>(fields.count() + 2);
         for (int field = 0; field < fields.count(); field++) {
@@ -82,7 +82,7 @@ public final class ResponseHeaderLines {
      * Prepares for a different body: removes length, framing, digest and range headers, and weakens the entity tag (RFC
      * 9110 §8.8.1).
      */
-    public ResponseHeaderLines otherBody() {
+    public ResponseHeaderLines onBodyReplaced() {
         return drop("content-length", "transfer-encoding", "accept-ranges", "content-md5", "digest")
                 .drop("content-digest", "repr-digest", "content-range")
                 .weakTag();

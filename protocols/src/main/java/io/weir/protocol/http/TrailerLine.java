@@ -22,8 +22,8 @@ public final class TrailerLine {
             }
         }
         int known = KnownField.of(buffer, start, colon);
-        boolean credential =
-                Octets.same(buffer, start, colon, AUTHORIZATION) || Octets.same(buffer, start, colon, COOKIE);
+        boolean credential = Octets.equalsIgnoreCase(buffer, start, colon, AUTHORIZATION)
+                || Octets.equalsIgnoreCase(buffer, start, colon, COOKIE);
         return !credential && (known == KnownField.OTHER || known == KnownField.DATE);
     }
 }

@@ -45,10 +45,10 @@ public final class WebSocketHandshake {
     }
 
     /** Whether the client requests a WebSocket upgrade. HTTP/1.0 cannot (RFC 9110 §7.8). */
-    public static boolean isAsked(ParsedRequest request) {
-        FieldTable fields = request.fields();
+    public static boolean isRequested(ParsedRequest request) {
+        FieldTable fields = request.headers();
         return fields.upgrade() >= 0
-                && fields.asksUpgrade()
+                && fields.requestsUpgrade()
                 && !request.http10()
                 && namesWebSocket(request.buffer(), fields);
     }
@@ -70,7 +70,7 @@ public final class WebSocketHandshake {
             while (to < end && buffer[to] != ',' && buffer[to] != ' ' && buffer[to] != '\t') {
                 to++;
             }
-            if (Octets.same(buffer, from, to, WEBSOCKET)) {
+            if (Octets.equalsIgnoreCase(buffer, from, to, WEBSOCKET)) {
                 return true;
             }
             from = to + 1;
@@ -80,7 +80,7 @@ public final class WebSocketHandshake {
 
     /** Checks RFC 6455 §4.2.1; null if valid. */
     public static @Nullable Fault fault(ParsedRequest request) {
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         if (request.method() != Method.GET) {
             return Fault.METHOD;
         }
@@ -98,7 +98,7 @@ public final class WebSocketHandshake {
     private static int only(byte[] buffer, FieldTable fields, byte[] name) {
         int found = MISSING;
         for (int field = 0; field < fields.count(); field++) {
-            if (Octets.same(buffer, fields.nameStart(field), fields.nameEnd(field), name)) {
+            if (Octets.equalsIgnoreCase(buffer, fields.nameStart(field), fields.nameEnd(field), name)) {
                 found = found == MISSING ? field : TWICE;
             }
         }
@@ -119,12 +119,12 @@ public final class WebSocketHandshake {
 
     /** Whether the backend's 101 matches this request and has no body (RFC 6455 §4.1). */
     public static boolean isAccepted(ParsedRequest request, ParsedResponse answer) {
-        FieldTable fields = answer.fields();
-        int key = only(request.buffer(), request.fields(), KEY);
+        FieldTable fields = answer.headers();
+        int key = only(request.buffer(), request.headers(), KEY);
         int accept = only(answer.buffer(), fields, ACCEPT);
         if (key < 0
                 || accept < 0
-                || !fields.asksUpgrade()
+                || !fields.requestsUpgrade()
                 || fields.chunked()
                 || fields.contentLength() > 0
                 || !namesWebSocket(answer.buffer(), fields)) {
@@ -137,7 +137,7 @@ public final class WebSocketHandshake {
 
     /** The expected {@code Sec-WebSocket-Accept} for a valid request. */
     public static byte[] accept(ParsedRequest request) {
-        int key = only(request.buffer(), request.fields(), KEY);
+        int key = only(request.buffer(), request.headers(), KEY);
         if (key < 0) {
             throw new IllegalArgumentException("the request has no key");
         }

@@ -68,8 +68,8 @@ final class AnswerHeadTest {
                         head.reasonEnd() - head.reasonStart(),
                         StandardCharsets.ISO_8859_1))
                 .isEqualTo("Not here");
-        assertThat(head.fields().count()).isEqualTo(3);
-        assertThat(head.fields().contentLength()).isEqualTo(12);
+        assertThat(head.headers().count()).isEqualTo(3);
+        assertThat(head.headers().contentLength()).isEqualTo(12);
         assertThat(head.keepsConnection()).isFalse();
     }
 

@@ -82,14 +82,14 @@ final class HeadPropertiesTest {
         within(head.pathStart(), head.pathEnd(), end);
         within(head.queryStart(), head.queryEnd(), end);
         int line = head.queryEnd();
-        for (int i = 0; i < head.fieldCount(); i++) {
+        for (int i = 0; i < head.headerCount(); i++) {
             within(head.nameStart(i), head.nameEnd(i), end);
             within(head.valueStart(i), head.valueEnd(i), end);
             assertThat(head.nameStart(i)).as("fields follow each other").isGreaterThan(line);
             assertThat(head.valueStart(i)).isGreaterThan(head.nameEnd(i));
             line = head.valueEnd(i);
         }
-        assertThat(head.fields().end()).isBetween(line, end);
+        assertThat(head.headers().end()).isBetween(line, end);
     }
 
     private static void within(int start, int stop, int end) {
@@ -107,7 +107,7 @@ final class HeadPropertiesTest {
             assertThat(end).isBetween(ParsedResponse.BAD, bytes.length);
             if (end > 0) {
                 within(answer.reasonStart(), answer.reasonEnd(), end);
-                assertThat(answer.fields().end()).isBetween(0, end);
+                assertThat(answer.headers().end()).isBetween(0, end);
             }
         });
     }

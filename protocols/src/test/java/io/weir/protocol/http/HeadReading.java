@@ -74,7 +74,7 @@ record HeadReading(
             return new HeadReading(null, false, "", "", "", "", "", List.of(), -1, false, false, "");
         }
         List<String> fields = new ArrayList<>();
-        for (int i = 0; i < head.fieldCount(); i++) {
+        for (int i = 0; i < head.headerCount(); i++) {
             fields.add(head.text(head.nameStart(i), head.nameEnd(i)) + ": "
                     + head.text(head.valueStart(i), head.valueEnd(i)));
         }
@@ -87,8 +87,8 @@ record HeadReading(
                 head.text(head.pathStart(), head.pathEnd()),
                 head.text(head.queryStart(), head.queryEnd()),
                 fields,
-                head.fields().contentLength(),
-                head.fields().chunked(),
+                head.headers().contentLength(),
+                head.headers().chunked(),
                 head.keepsConnection(),
                 head.text(parser.end(), parser.limit()));
     }

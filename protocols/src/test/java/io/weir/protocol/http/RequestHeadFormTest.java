@@ -157,7 +157,7 @@ final class RequestHeadFormTest {
             RequestParser.Progress wanted = bytes == good ? RequestParser.Progress.DONE : RequestParser.Progress.BAD;
             assertThat(parser.parse(1024, 10)).isEqualTo(wanted);
         }
-        assertThat(head.fields().contentLength()).isEqualTo(-1);
-        assertThat(head.fieldCount()).isEqualTo(1);
+        assertThat(head.headers().contentLength()).isEqualTo(-1);
+        assertThat(head.headerCount()).isEqualTo(1);
     }
 }

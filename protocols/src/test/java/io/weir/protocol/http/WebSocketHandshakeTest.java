@@ -45,7 +45,7 @@ final class WebSocketHandshakeTest {
         byte[] key = Octets.ascii(KEY);
         assertThat(new String(WebSocketHandshake.accept(key, 0, key.length), StandardCharsets.ISO_8859_1))
                 .isEqualTo(ACCEPT);
-        assertThat(WebSocketHandshake.isAsked(get(GOOD))).isTrue();
+        assertThat(WebSocketHandshake.isRequested(get(GOOD))).isTrue();
         assertThat(WebSocketHandshake.fault(get(GOOD))).isNull();
         assertThat(WebSocketHandshake.isAccepted(get(GOOD), answer(ASKS + "Sec-WebSocket-Accept: " + ACCEPT + "\r\n")))
                 .isTrue();
@@ -54,7 +54,9 @@ final class WebSocketHandshakeTest {
     @ParameterizedTest(name = "{3}")
     @MethodSource
     void onlyWhoSaysBothAsks(String line, String fields, boolean asked, String why) {
-        assertThat(WebSocketHandshake.isAsked(request(line, fields))).as(why).isEqualTo(asked);
+        assertThat(WebSocketHandshake.isRequested(request(line, fields)))
+                .as(why)
+                .isEqualTo(asked);
     }
 
     static Stream<Arguments> onlyWhoSaysBothAsks() {

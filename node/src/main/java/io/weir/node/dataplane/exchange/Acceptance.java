@@ -33,7 +33,7 @@ final class Acceptance {
 
     /** Null if the request is acceptable. */
     static @Nullable Problem problem(ParsedRequest request, ListenerGate.Terms terms, @Nullable TlsConnection tls) {
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         int expectation = fields.expectation();
         if (expectation >= 0 && !request.http10() && !fields.valueIs(expectation, EXPECTED)) {
             return Problems.BAD_EXPECTATION;
@@ -70,7 +70,7 @@ final class Acceptance {
     /** Checks an upgrade request and records whether it is a WebSocket. Returns the problem, or null. */
     static @Nullable Problem shakeHands(Exchange exchange, RoutePlan plan) {
         ParsedRequest request = exchange.request;
-        exchange.webSocket = plan.action() instanceof Action.Forward && WebSocketHandshake.isAsked(request);
+        exchange.webSocket = plan.action() instanceof Action.Forward && WebSocketHandshake.isRequested(request);
         WebSocketHandshake.Fault fault = exchange.webSocket ? WebSocketHandshake.fault(request) : null;
         if (fault == null) {
             return null;
@@ -95,7 +95,7 @@ final class Acceptance {
 
         /** The client address, or null if the headers contain none. */
         static byte @Nullable [] client(ParsedRequest request, Trust trust) {
-            FieldTable fields = request.fields();
+            FieldTable fields = request.headers();
             byte[] best = null;
             for (int field = fields.count() - 1; field >= 0; field--) {
                 if (fields.known(field) != KnownField.X_FORWARDED_FOR) {
@@ -119,7 +119,7 @@ final class Acceptance {
 
         /** Whether the client reached the first proxy over TLS. */
         static boolean saysHttps(ParsedRequest request) {
-            FieldTable fields = request.fields();
+            FieldTable fields = request.headers();
             for (int field = 0; field < fields.count(); field++) {
                 if (fields.known(field) == KnownField.X_FORWARDED_PROTO) {
                     return fields.valueIs(field, HTTPS);

@@ -47,7 +47,7 @@ public final class AnswerWriter {
     public static void write(HeadBytes out, ParsedResponse head, boolean chunked, Exchange exchange) {
         RouteSheet sheet = exchange.sheet;
         byte[] buffer = head.buffer();
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         out.clear().add(VERSION).number(head.status()).add(' ');
         reason(out, head);
         int count = fields.count();
@@ -92,7 +92,7 @@ public final class AnswerWriter {
     /** Forwards an interim head without its hop-by-hop headers. */
     public static void writeInterim(HeadBytes out, ParsedResponse head) {
         byte[] buffer = head.buffer();
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         out.clear().add(VERSION).number(head.status()).add(' ');
         reason(out, head);
         for (int field = 0; field < fields.count(); field++) {
@@ -163,14 +163,14 @@ public final class AnswerWriter {
 
         /** Whether the response is a stream of server-sent events, ignoring media type parameters. */
         static boolean is(ParsedResponse head) {
-            FieldTable fields = head.fields();
+            FieldTable fields = head.headers();
             byte[] buffer = head.buffer();
             for (int field = 0; field < fields.count(); field++) {
-                if (Octets.same(buffer, fields.nameStart(field), fields.nameEnd(field), CONTENT_TYPE)) {
+                if (Octets.equalsIgnoreCase(buffer, fields.nameStart(field), fields.nameEnd(field), CONTENT_TYPE)) {
                     int start = fields.valueStart(field);
                     int end = start + EVENTS.length;
                     return end <= fields.valueEnd(field)
-                            && Octets.same(buffer, start, end, EVENTS)
+                            && Octets.equalsIgnoreCase(buffer, start, end, EVENTS)
                             && (end == fields.valueEnd(field) || buffer[end] == ';' || buffer[end] == ' ');
                 }
             }
@@ -244,8 +244,8 @@ public final class AnswerWriter {
          */
         static ParsedResponse of(ParsedResponse head, Relocation relocation, RequestHead request, String endpoint) {
             ParsedResponse relocated = head;
-            for (int field = head.fields().count() - 1; field >= 0; field--) {
-                FieldTable fields = relocated.fields();
+            for (int field = head.headers().count() - 1; field >= 0; field--) {
+                FieldTable fields = relocated.headers();
                 byte[] buffer = relocated.buffer();
                 int nameStart = fields.nameStart(field);
                 int nameEnd = fields.nameEnd(field);
@@ -264,10 +264,10 @@ public final class AnswerWriter {
 
         private static ParsedResponse with(ParsedResponse head, int start, int end, String value) {
             byte[] buffer = head.buffer();
-            ByteArrayOutputStream out = new ByteArrayOutputStream(head.fields().end() + value.length());
+            ByteArrayOutputStream out = new ByteArrayOutputStream(head.headers().end() + value.length());
             out.write(buffer, 0, start);
             out.writeBytes(value.getBytes(StandardCharsets.ISO_8859_1));
-            out.write(buffer, end, head.fields().end() - end);
+            out.write(buffer, end, head.headers().end() - end);
             out.writeBytes(Octets.ascii("\r\n"));
             ParsedResponse changed = new ParsedResponse();
             byte[] bytes = out.toByteArray();

@@ -47,7 +47,7 @@ final class ClientFields {
      * @param withheld bits of the headers to omit
      */
     static void write(HeadBytes out, ParsedRequest request, Peer peer, RequestId id, int withheld) {
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         boolean proto = (withheld & PROTO) != 0;
         boolean host = (withheld & HOST) != 0 || request.authorityEnd() == request.authorityStart();
         if ((withheld & CHAIN) == 0) {
@@ -72,7 +72,7 @@ final class ClientFields {
     }
 
     private static void chain(HeadBytes out, ParsedRequest request, Peer peer) {
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         out.add(FORWARDED_FOR);
         for (int field = 0; peer.trusted() && field < fields.count(); field++) {
             if (fields.known(field) == KnownField.X_FORWARDED_FOR) {

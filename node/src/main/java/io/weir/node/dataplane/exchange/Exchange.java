@@ -236,7 +236,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         snapshot = loop.snapshots().current();
         requestId.take(request, loop);
         Acceptance.identifyClient(request, client().peer(), terms);
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
         keeps = request.keepsConnection();
         if (loop.snapshots().freshness().isStale(record.startNanos)) {
@@ -281,7 +281,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         tellClientCertificate();
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
         problem = problem == null ? Acceptance.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
@@ -692,7 +692,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         sheet = traffic.sheet(plan);
         identity = first.identity;
         changes.copy(first.changes);
-        client().beginBody(body, request.fields(), changes.refusedTrailers);
+        client().beginBody(body, request.headers(), changes.refusedTrailers);
         nextFilter = first.nextFilter;
         enter(Phase.AWAIT);
         awaited = true;

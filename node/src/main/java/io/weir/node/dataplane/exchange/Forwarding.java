@@ -294,7 +294,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     }
 
     private void length(ParsedResponse head) {
-        if (head.fields().contentLength() >= 0) {
+        if (head.headers().contentLength() >= 0) {
             answerLength = AnswerLength.KNOWN;
         } else {
             answerLength = EventStream.is(head) ? AnswerLength.ENDLESS : AnswerLength.UNKNOWN;

@@ -94,7 +94,7 @@ final class GrpcCall {
     private static boolean isGrpc(byte[] buffer, int start, int end) {
         int behind = start + GRPC.length;
         return behind <= end
-                && Octets.same(buffer, start, behind, GRPC)
+                && Octets.equalsIgnoreCase(buffer, start, behind, GRPC)
                 && (behind == end || buffer[behind] == '+' || buffer[behind] == ';' || buffer[behind] == ' ');
     }
 
@@ -139,12 +139,12 @@ final class GrpcCall {
         }
         code = null; // this and the next may be from an earlier attempt
         answering = false;
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             byte[] buffer = head.buffer();
             if (TYPE.matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 answering = isGrpc(buffer, fields.valueStart(field), fields.valueEnd(field));
-            } else if (Octets.same(buffer, fields.nameStart(field), fields.nameEnd(field), STATUS)) {
+            } else if (Octets.equalsIgnoreCase(buffer, fields.nameStart(field), fields.nameEnd(field), STATUS)) {
                 code = GrpcCode.of(buffer, fields.valueStart(field), fields.valueEnd(field));
             }
         }
@@ -153,7 +153,7 @@ final class GrpcCall {
 
     /** The retry pushback in milliseconds; -1 forbids a retry, 0 if absent. */
     static long pushbackMillis(ParsedResponse head) {
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (PUSHBACK.matches(head.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
                 return number(head.buffer(), fields.valueStart(field), fields.valueEnd(field));
@@ -178,7 +178,7 @@ final class GrpcCall {
         for (int i = 0; needsTrailers() && i < trailers.length; i++) {
             if (trailers[i] == '\n') {
                 int colon = line + STATUS.length;
-                if (colon < i && trailers[colon] == ':' && Octets.same(trailers, line, colon, STATUS)) {
+                if (colon < i && trailers[colon] == ':' && Octets.equalsIgnoreCase(trailers, line, colon, STATUS)) {
                     code = value(trailers, colon + 1, i - 1);
                 }
                 line = i + 1;

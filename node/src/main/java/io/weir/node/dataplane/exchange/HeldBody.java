@@ -70,7 +70,7 @@ final class HeldBody implements RequestBody {
         if (replacement != null) {
             return replacement.length;
         }
-        FieldTable headers = exchange.request.fields();
+        FieldTable headers = exchange.request.headers();
         BodyReader reader = exchange.bodyReader();
         boolean framed =
                 headers.contentLength() < 0 && reader.framing() == BodyReader.Framing.FRAMES && !reader.ended();
@@ -110,7 +110,7 @@ final class HeldBody implements RequestBody {
         if (translations.isEmpty() || !(exchange.route().action() instanceof Action.Forward)) {
             return false;
         }
-        long told = exchange.request.fields().contentLength();
+        long told = exchange.request.headers().contentLength();
         return bytes() != null || told >= 0 && told <= TranslatedBody.PART;
     }
 
@@ -133,7 +133,7 @@ final class HeldBody implements RequestBody {
             return Filter.Outcome.CONTINUE; // a body set by a filter is exempt from the client's limits
         }
         long most = Math.min(mostBytes, maxBytes());
-        if (known == null ? exchange.request.fields().contentLength() > most : known.length > most) {
+        if (known == null ? exchange.request.headers().contentLength() > most : known.length > most) {
             exchange.deny(Problems.BODY_TOO_LARGE);
             return Filter.Outcome.ANSWERED;
         }

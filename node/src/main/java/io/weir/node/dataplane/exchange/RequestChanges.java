@@ -104,7 +104,7 @@ final class RequestChanges implements UpstreamRequest {
     /** The client's header value, if it is forwarded. Values are joined by commas, cookies by semicolons. */
     private @Nullable String clientHeader(FieldName name) {
         ParsedRequest request = exchange.request;
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         boolean cookies = CookieLines.COOKIE.equals(name);
         String found = null;
         for (int field = request.indexOf(name, 0); field >= 0; field = request.indexOf(name, field + 1)) {

@@ -23,7 +23,7 @@ final class RequestId {
     /** Takes the id from the header that a policy configures. */
     void take(ParsedRequest request, Loop loop, RequestIdHeader from, boolean trust) {
         header = from;
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         for (int field = 0; trust && field < fields.count(); field++) {
             if (from.name().matches(request.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
                 if (keep(request.buffer(), fields.valueStart(field), fields.valueEnd(field))) {
@@ -37,7 +37,7 @@ final class RequestId {
 
     void take(ParsedRequest request, Loop loop) {
         header = RequestIdHeader.DEFAULT;
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (fields.known(field) == KnownField.X_REQUEST_ID) {
                 if (keep(request.buffer(), fields.valueStart(field), fields.valueEnd(field))) {

@@ -73,7 +73,7 @@ final class RequestWriter {
     }
 
     private static boolean asksForTrailers(ParsedRequest request) {
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (fields.known(field) == KnownField.TE && fields.valueIs(field, TRAILERS)) {
                 return true;
@@ -160,7 +160,7 @@ final class RequestWriter {
             RequestChanges changes,
             GrpcCall call,
             boolean trusted) {
-        FieldTable fields = request.fields();
+        FieldTable fields = request.headers();
         byte[] buffer = request.buffer();
         int count = fields.count();
         int run = fields.lineStart(0);
@@ -229,7 +229,7 @@ final class RequestWriter {
             text(out, " HTTP/1.1\r\nHost: ");
             out.write(buffer, request.authorityStart(), request.authorityEnd() - request.authorityStart());
             text(out, "\r\n");
-            FieldTable fields = request.fields();
+            FieldTable fields = request.headers();
             for (int field = 0; field < fields.count(); field++) {
                 int known = fields.known(field);
                 if (known != KnownField.HOST && !KnownField.isHopByHop(known) && !fields.isNamedByConnection(field)) {
@@ -264,7 +264,7 @@ final class RequestWriter {
             if (changes.droppedCookies.isEmpty()) {
                 return;
             }
-            FieldTable fields = request.fields();
+            FieldTable fields = request.headers();
             byte[] buffer = request.buffer();
             for (int field = 0; field < fields.count(); field++) {
                 if (edits(buffer, fields, field, changes)

@@ -214,7 +214,8 @@ final class RouteSheet {
                     while (last > start && isSpace(value[last - 1])) {
                         last--;
                     }
-                    if (Octets.same(value, start, last, lower) || last - start == 1 && value[start] == '*') {
+                    if (Octets.equalsIgnoreCase(value, start, last, lower)
+                            || last - start == 1 && value[start] == '*') {
                         return true;
                     }
                     start = at + 1;

@@ -92,8 +92,8 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         return chain.isAsIs()
                 && exchange.changes.ownTarget == null
                 && said.status() == answer.status()
-                && said.fields().chunked() == answer.fields().chunked()
-                && said.fields().contentLength() == answer.fields().contentLength();
+                && said.headers().chunked() == answer.headers().chunked()
+                && said.headers().contentLength() == answer.headers().contentLength();
     }
 
     @Override
@@ -232,7 +232,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         // RFC 9112 §6.3: the client would parse any body as the next response.
         int status = answer.status();
         bodiless = exchange.request.method() == Method.HEAD || status == 204 || status == 304;
-        left = bodiless ? -1 : answer.fields().contentLength();
+        left = bodiless ? -1 : answer.headers().contentLength();
     }
 
     /** Receives translated body bytes. */

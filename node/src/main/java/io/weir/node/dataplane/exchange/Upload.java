@@ -54,7 +54,7 @@ final class Upload implements TranslatedBody.Taker {
     /** Call before the head is sent to {@code to}. */
     void begin(UpstreamStream to) {
         byte[] own = exchange.held.replacement;
-        long told = translated == null ? exchange.request.fields().contentLength() : -1;
+        long told = translated == null ? exchange.request.headers().contentLength() : -1;
         stream.begin(to, framing(), own == null ? told : own.length);
     }
 

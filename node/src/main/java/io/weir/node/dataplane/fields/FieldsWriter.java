@@ -149,7 +149,7 @@ public final class FieldsWriter {
             case OF_CONNECTIONS -> {}
             case HOST -> host = values.of(bytes, from, to);
             case TE -> {
-                if (Octets.same(bytes, from, to, Special.TRAILERS.array())) {
+                if (Octets.equalsIgnoreCase(bytes, from, to, Special.TRAILERS.array())) {
                     keep(bytes, start, colon, Special.TRAILERS);
                 }
             }
@@ -212,7 +212,7 @@ public final class FieldsWriter {
         private boolean isSame(AsciiString known, byte[] bytes, int start, int end) {
             byte[] text = known.array(); // an unshared array with offset 0
             if (lower) {
-                return Octets.same(bytes, start, end, text);
+                return Octets.equalsIgnoreCase(bytes, start, end, text);
             }
             if (text.length != end - start) {
                 return false;

@@ -51,7 +51,7 @@ enum Special {
             case 7 -> of(bytes, from, to, UPGRADE, OF_CONNECTIONS);
             case 8 -> of(bytes, from, to, PRIORITY_NAME, PRIORITY);
             case 10 ->
-                Octets.same(bytes, from, to, CONNECTION)
+                Octets.equalsIgnoreCase(bytes, from, to, CONNECTION)
                         ? OF_CONNECTIONS
                         : of(bytes, from, to, KEEP_ALIVE, OF_CONNECTIONS);
             case 14 -> of(bytes, from, to, LENGTH, CONTENT_LENGTH);
@@ -62,6 +62,6 @@ enum Special {
     }
 
     private static Special of(byte[] bytes, int from, int to, byte[] name, Special special) {
-        return Octets.same(bytes, from, to, name) ? special : NONE;
+        return Octets.equalsIgnoreCase(bytes, from, to, name) ? special : NONE;
     }
 }

@@ -64,12 +64,12 @@ final class AnswerStream {
         boolean tunnel = head.status() == 101;
         boolean open = framing == Framing.CHUNKED
                 || framing == Framing.CLOSE
-                || framing == Framing.FRAMES && head.fields().contentLength() < 0 && !tunnel;
+                || framing == Framing.FRAMES && head.headers().contentLength() < 0 && !tunnel;
         form = !open ? Form.AS_IS : form(framing, http10);
         exchange.settle(!(open && http10));
         if (form == Form.UNCHUNK) {
             chunks = new BodyReader();
-            chunks.beginResponse(head.fields(), false);
+            chunks.beginResponse(head.headers(), false);
         }
         HeadBytes out = exchange.headBytes();
         AnswerWriter.write(out, head, open && !http10, exchange);

@@ -76,7 +76,7 @@ final class AnswerOut {
     void head(HeadBytes lines, ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
         Http2Headers converted = head.status() == 101 ? fields().openTunnel(lines) : fields().answer(lines);
         if (framing == Framing.CHUNKED) {
-            unchunk(converted, beginChunks(head.fields()), in, start, length, ended);
+            unchunk(converted, beginChunks(head.headers()), in, start, length, ended);
         } else {
             send(converted, in, start, length, ended);
         }

@@ -158,7 +158,7 @@ final class AnswerIn {
             takeTunnel(in, whose);
             return;
         }
-        body.beginResponse(head.fields(), headRequest || head.status() == 204 || head.status() == 304);
+        body.beginResponse(head.headers(), headRequest || head.status() == 204 || head.status() == 304);
         keeps = head.keepsConnection() && body.framing() != BodyReader.Framing.CLOSE;
         int start = in.readerIndex();
         if (readBody(in)) {

@@ -234,7 +234,7 @@ final class SharedStream implements UpstreamStream {
         headRead = true;
         bodiless = headRequest || status == 204 || status == 304;
         if (!bodiless) {
-            body.beginFrames(head.fields().contentLength());
+            body.beginFrames(head.headers().contentLength());
             if (ended) {
                 body.endsAfter(0, Chunks.NO_TRAILERS);
             }

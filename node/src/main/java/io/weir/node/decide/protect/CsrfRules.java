@@ -75,7 +75,7 @@ public final class CsrfRules {
     }
 
     private static boolean is(RequestHead head, int field, byte[] value) {
-        return Octets.same(head.buffer(), head.valueStart(field), head.valueEnd(field), value);
+        return Octets.equalsIgnoreCase(head.buffer(), head.valueStart(field), head.valueEnd(field), value);
     }
 
     private static boolean isSingle(RequestHead head, FieldName name, int field) {
@@ -123,7 +123,7 @@ public final class CsrfRules {
     }
 
     private static boolean begins(byte[] buffer, int start, int end, byte[] what) {
-        return end - start > what.length && Octets.same(buffer, start, start + what.length, what);
+        return end - start > what.length && Octets.equalsIgnoreCase(buffer, start, start + what.length, what);
     }
 
     /** Whether {@code [start, end)} is the request's host and port. Origins omit the default port. */
@@ -131,7 +131,7 @@ public final class CsrfRules {
         byte[] buffer = head.buffer();
         int from = head.hostStart();
         int to = head.authorityEnd();
-        if (Octets.same(buffer, head.hostEnd(), to, defaultPort)) {
+        if (Octets.equalsIgnoreCase(buffer, head.hostEnd(), to, defaultPort)) {
             to = head.hostEnd();
         }
         if (to == from || to - from != end - start) {

@@ -91,8 +91,8 @@ public final class Preflight implements RequestHead {
     }
 
     @Override
-    public int fieldCount() {
-        return head.fieldCount();
+    public int headerCount() {
+        return head.headerCount();
     }
 
     @Override

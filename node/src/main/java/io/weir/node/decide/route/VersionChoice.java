@@ -140,7 +140,7 @@ public final class VersionChoice {
                 int next = Bytes.indexOf(buffer, ';', at, end);
                 int equals = Bytes.indexOf(buffer, '=', at, next);
                 int from = Bytes.skipSpaces(buffer, at, equals);
-                if (equals < next && Octets.same(buffer, from, equals, VERSION)) {
+                if (equals < next && Octets.equalsIgnoreCase(buffer, from, equals, VERSION)) {
                     return ofParameter(buffer, equals + 1, Bytes.trimEnd(buffer, equals + 1, next), names);
                 }
                 at = next + 1;
@@ -156,7 +156,8 @@ public final class VersionChoice {
         /** The part after the last dot of {@code vnd.acme.v1+json} is a version if it is known or looks like one. */
         private static int ofSubtype(byte[] buffer, int start, int end, byte[][] names) {
             int subtype = Bytes.indexOf(buffer, '/', start, end) + 1;
-            if (subtype + VENDOR.length > end || !Octets.same(buffer, subtype, subtype + VENDOR.length, VENDOR)) {
+            if (subtype + VENDOR.length > end
+                    || !Octets.equalsIgnoreCase(buffer, subtype, subtype + VENDOR.length, VENDOR)) {
                 return NO_VERSION;
             }
             int plus = Bytes.indexOf(buffer, '+', subtype, end);

@@ -73,7 +73,7 @@ final class AdaptedAnswer implements AnswerTranslation {
             pass(to);
         } else if (isCoded()) {
             bad("The response has a content coding that was not requested", to);
-        } else if (head.fields().contentLength() > version.mostBytes()) {
+        } else if (head.headers().contentLength() > version.mostBytes()) {
             tooLarge(to);
         } else {
             body = new ByteArrayOutputStream();

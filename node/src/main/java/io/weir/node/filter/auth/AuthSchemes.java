@@ -44,7 +44,9 @@ final class AuthSchemes {
 
     private static int afterScheme(byte[] buffer, int start, int end, byte[] lower) {
         int after = start + lower.length;
-        if (after > end || !Octets.same(buffer, start, after, lower) || after < end && !isSpace(buffer[after])) {
+        if (after > end
+                || !Octets.equalsIgnoreCase(buffer, start, after, lower)
+                || after < end && !isSpace(buffer[after])) {
             return -1;
         }
         while (after < end && isSpace(buffer[after])) {

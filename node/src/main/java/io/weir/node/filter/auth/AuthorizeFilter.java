@@ -263,7 +263,7 @@ public final class AuthorizeFilter implements Filter {
             @Override
             public Set<Map.Entry<String, String>> entrySet() {
                 Map<String, String> all = new LinkedHashMap<>();
-                for (int i = 0; i < head.fieldCount(); i++) {
+                for (int i = 0; i < head.headerCount(); i++) {
                     if (!isHidden(i)) {
                         String name =
                                 head.text(head.nameStart(i), head.nameEnd(i)).toLowerCase(Locale.ROOT);

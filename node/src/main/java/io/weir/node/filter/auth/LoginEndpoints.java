@@ -87,10 +87,11 @@ final class LoginEndpoints {
             return false;
         }
         int mode = head.indexOf(MODE, 0);
-        if (mode >= 0 && !Octets.same(head.buffer(), head.valueStart(mode), head.valueEnd(mode), NAVIGATE)) {
+        if (mode >= 0
+                && !Octets.equalsIgnoreCase(head.buffer(), head.valueStart(mode), head.valueEnd(mode), NAVIGATE)) {
             return false;
         }
-        String accept = head.field(ACCEPT);
+        String accept = head.header(ACCEPT);
         return accept != null && accept.toLowerCase(Locale.ROOT).contains("text/html");
     }
 
@@ -152,7 +153,7 @@ final class LoginEndpoints {
         if (policy.baseUrl().isPresent()) {
             return policy.baseUrl().get().toString();
         }
-        String host = exchange.head().field(HOST);
+        String host = exchange.head().header(HOST);
         String scheme = exchange.isSecure() ? "https://" : "http://";
         return host == null || host.isEmpty() ? "" : scheme + host.toLowerCase(Locale.ROOT);
     }

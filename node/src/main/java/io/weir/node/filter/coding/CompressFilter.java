@@ -149,7 +149,7 @@ public final class CompressFilter implements Filter {
         public void onHead(ParsedResponse head, Answer to) {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             int status = head.status();
-            long length = head.fields().contentLength();
+            long length = head.headers().contentLength();
             if (status == 304) {
                 // The response it validates may have been compressed, with a weak tag.
                 to.passThrough(
@@ -189,7 +189,7 @@ public final class CompressFilter implements Filter {
             }
             compressor = begun;
             left = length;
-            lines.otherBody().set("Content-Encoding", chosen.token()).vary(ACCEPT_ENCODING);
+            lines.onBodyReplaced().set("Content-Encoding", chosen.token()).vary(ACCEPT_ENCODING);
             to.head(status, lines.bytes());
         }
 

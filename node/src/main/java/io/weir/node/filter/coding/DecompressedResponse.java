@@ -47,7 +47,7 @@ public final class DecompressedResponse implements AnswerTranslation {
             if (!isHead) {
                 decoding = new ContentDecoder(codings.get(), mostBytes, 0);
             }
-            to.head(status, lines.otherBody().drop("content-encoding").bytes());
+            to.head(status, lines.onBodyReplaced().drop("content-encoding").bytes());
         }
     }
 

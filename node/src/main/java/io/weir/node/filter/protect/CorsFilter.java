@@ -129,7 +129,8 @@ public final class CorsFilter implements Filter {
         int network = announced.indexOf(PRIVATE_NETWORK, 0);
         if (policy.privateNetwork()
                 && network >= 0
-                && Octets.same(announced.buffer(), announced.valueStart(network), announced.valueEnd(network), TRUE)) {
+                && Octets.equalsIgnoreCase(
+                        announced.buffer(), announced.valueStart(network), announced.valueEnd(network), TRUE)) {
             exchange.response().addHeader("Access-Control-Allow-Private-Network", "true");
         }
         exchange.response()

@@ -27,7 +27,7 @@ public final class ResponseHeaders {
 
     public static ResponseHeaders of(ParsedResponse head) {
         ResponseHeaders all = new ResponseHeaders();
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (!KnownField.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                 all.lines.add(new Line(

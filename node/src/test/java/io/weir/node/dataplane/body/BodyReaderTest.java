@@ -18,7 +18,7 @@ final class BodyReaderTest {
         ParsedResponse response = new ParsedResponse();
         assertThat(response.parse(head, head.length)).isEqualTo(head.length);
         BodyReader reader = new BodyReader();
-        reader.beginResponse(response.fields(), false);
+        reader.beginResponse(response.headers(), false);
         return reader;
     }
 
@@ -136,7 +136,7 @@ final class BodyReaderTest {
         byte[] head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
         ParsedResponse response = new ParsedResponse();
         response.parse(head, head.length);
-        reader.beginResponse(response.fields(), false);
+        reader.beginResponse(response.headers(), false);
         reader.read(bytes("3\r\nabc\r\n0\r\n\r\n"), null);
         assertThat(reader.ended()).isTrue();
         assertThat(reader.data()).isEqualTo(3);

@@ -42,7 +42,7 @@ final class DecompressedResponseTest {
 
         @Override
         public void onHead(ParsedResponse answer, Answer to) {
-            head = new String(ResponseHeaderLines.of(answer).otherBody().bytes(), StandardCharsets.ISO_8859_1);
+            head = new String(ResponseHeaderLines.of(answer).onBodyReplaced().bytes(), StandardCharsets.ISO_8859_1);
         }
 
         @Override

@@ -64,7 +64,7 @@ final class PeerCacheProtocol {
 
     /** Clients may send larger heads than peers accept. */
     static boolean isTooLarge(RequestHead head) {
-        int fields = head.fieldCount();
+        int fields = head.headerCount();
         int bytes = fields == 0 ? 0 : head.valueEnd(fields - 1) - head.pathStart();
         return fields > MAX_FIELDS || bytes > MAX_BYTES;
     }
@@ -109,7 +109,7 @@ final class PeerCacheProtocol {
                 .append(" HTTP/1.1\r\nhost: ")
                 .append(asked.authority())
                 .append("\r\n");
-        for (int field = 0; field < head.fieldCount(); field++) {
+        for (int field = 0; field < head.headerCount(); field++) {
             String name = head.text(head.nameStart(field), head.nameEnd(field)).toLowerCase(java.util.Locale.ROOT);
             boolean wish = asked.control().equals(CacheControl.NONE) && WISHES.contains(name);
             if (!LEFT_OUT.contains(name) && !wish) {

@@ -36,7 +36,7 @@ public final class PeerCacheServer implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestHead head = exchange.head();
-        String text = head.field(PeerCacheProtocol.ASK);
+        String text = head.header(PeerCacheProtocol.ASK);
         if (PeerCacheProtocol.ALIVE.equals(text) && isPeer(head)) {
             return replyStatus(exchange, PeerCacheProtocol.ALIVE);
         }
@@ -65,7 +65,7 @@ public final class PeerCacheServer implements Filter {
 
     private boolean isPeer(RequestHead head) {
         String expected = stores.peering().token();
-        String shown = head.field(PeerCacheProtocol.PEER);
+        String shown = head.header(PeerCacheProtocol.PEER);
         return !expected.isEmpty()
                 && shown != null
                 && MessageDigest.isEqual(

@@ -59,7 +59,7 @@ record StoredHead(
     }
 
     static StoredHead of(ParsedResponse head, long nowSeconds) {
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         List<Line> lines = new ArrayList<>(fields.count());
         for (int field = 0; field < fields.count(); field++) {
             if (KnownField.isHopByHop(fields.known(field))) {

@@ -31,7 +31,7 @@ record CallMetadata(
     }
 
     static CallMetadata of(ParsedResponse head) {
-        FieldTable fields = head.fields();
+        FieldTable fields = head.headers();
         Reading reading = new Reading();
         for (int field = 0; field < fields.count(); field++) {
             int known = fields.known(field);

@@ -16,7 +16,7 @@ final class MediaChoice {
 
     /** The first {@code content-type} without parameters, lower case; empty: there is none. */
     static String contentType(RequestHead head) {
-        String type = head.field(CONTENT_TYPE);
+        String type = head.header(CONTENT_TYPE);
         return type == null ? "" : MediaType.essence(type);
     }
 

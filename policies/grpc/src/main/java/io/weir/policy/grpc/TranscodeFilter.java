@@ -161,7 +161,7 @@ public final class TranscodeFilter implements Filter {
     }
 
     private static String type(FilterContext exchange) {
-        String type = exchange.head().field(MediaChoice.CONTENT_TYPE);
+        String type = exchange.head().header(MediaChoice.CONTENT_TYPE);
         return type == null ? "" : type;
     }
 

@@ -212,7 +212,7 @@ final class AnswerConversion implements AnswerTranslation {
 
         static ConversionHead of(ParsedResponse head) {
             Reading reading = new Reading();
-            FieldTable fields = head.fields();
+            FieldTable fields = head.headers();
             for (int field = 0; field < fields.count(); field++) {
                 if (!KnownField.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                     reading.field(

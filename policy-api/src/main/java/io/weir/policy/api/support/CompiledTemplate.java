@@ -160,7 +160,7 @@ public final class CompiledTemplate {
 
     /** Repeated headers are comma-joined. */
     private static @Nullable String field(ParsedResponse answer, FieldName name) {
-        FieldTable fields = answer.fields();
+        FieldTable fields = answer.headers();
         String found = null;
         for (int field = 0; field < fields.count(); field++) {
             if (name.matches(answer.buffer(), fields.nameStart(field), fields.nameEnd(field))) {

@@ -143,7 +143,7 @@ public interface StubContext
 
     @Override
     default @Nullable String header(FieldName name) {
-        return head().field(name);
+        return head().header(name);
     }
 
     @Override

@@ -32,8 +32,8 @@ public final class MediaTypes {
         boolean matches(byte[] buffer, int from, int to) {
             int rest = to - from - start.length - end.length;
             return (open ? rest > 0 : rest == 0)
-                    && Octets.same(buffer, from, from + start.length, start)
-                    && Octets.same(buffer, to - end.length, to, end);
+                    && Octets.equalsIgnoreCase(buffer, from, from + start.length, start)
+                    && Octets.equalsIgnoreCase(buffer, to - end.length, to, end);
         }
     }
 
