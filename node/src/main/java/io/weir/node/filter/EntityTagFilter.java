@@ -3,7 +3,7 @@ package io.weir.node.filter;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * other rules does not validate. Backends see their original tags.
  */
 public final class EntityTagFilter implements Filter {
-    private static final FieldName IF_MODIFIED_SINCE = FieldName.of("if-modified-since");
-    private static final FieldName IF_NONE_MATCH = FieldName.of("if-none-match");
-    private static final FieldName IF_RANGE = FieldName.of("if-range");
-    private static final FieldName RANGE = FieldName.of("range");
-    private static final FieldName IF_MATCH = FieldName.of("if-match");
-    private static final FieldName IF_UNMODIFIED_SINCE = FieldName.of("if-unmodified-since");
+    private static final HeaderName IF_MODIFIED_SINCE = HeaderName.of("if-modified-since");
+    private static final HeaderName IF_NONE_MATCH = HeaderName.of("if-none-match");
+    private static final HeaderName IF_RANGE = HeaderName.of("if-range");
+    private static final HeaderName RANGE = HeaderName.of("range");
+    private static final HeaderName IF_MATCH = HeaderName.of("if-match");
+    private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("if-unmodified-since");
 
     private final String digest;
 
@@ -74,7 +74,7 @@ public final class EntityTagFilter implements Filter {
     }
 
     /** Preconditions on resource state are independent of the rules. If-Match compares strongly (RFC 9110 §13.1.1). */
-    private static void rewritePrecondition(FilterContext exchange, FieldName name) {
+    private static void rewritePrecondition(FilterContext exchange, HeaderName name) {
         String tags = exchange.request().header(name);
         if (tags == null || tags.strip().equals("*")) {
             return;
@@ -86,7 +86,7 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    private static void set(FilterContext exchange, FieldName name, String value) {
+    private static void set(FilterContext exchange, HeaderName name, String value) {
         if (value.isEmpty()) {
             exchange.request().removeHeader(name);
         } else {

@@ -40,7 +40,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,7 +84,7 @@ final class FilterChain implements PolicyModule.Gateway {
     private final CompilerPorts ports;
     private final AuthenticationState authentication;
     private final Set<String> opensAll;
-    private final FieldName[] identityFields;
+    private final HeaderName[] identityFields;
     private final HostCredentials hostCredentials;
     private final Map<Set<String>, Optional<Filter>> withholding = new HashMap<>();
     private final Map<Set<String>, Optional<Filter>> referers = new HashMap<>();
@@ -161,7 +161,7 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     @Override
-    public FieldName[] identityHeaders() {
+    public HeaderName[] identityHeaders() {
         return identityFields.clone();
     }
 

@@ -5,7 +5,7 @@ import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.support.Claims;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ final class KeyReader {
     static final long NONE = -1;
 
     private final RequestKey key;
-    private final FieldName field;
+    private final HeaderName field;
     private final byte[] name;
 
     private final byte[] routeKey;
@@ -27,7 +27,7 @@ final class KeyReader {
     private KeyReader(RequestKey key, byte[] routeKey) {
         this.key = key;
         this.routeKey = routeKey;
-        this.field = FieldName.of(key.name());
+        this.field = HeaderName.of(key.name());
         this.name = key.name().getBytes(StandardCharsets.UTF_8);
     }
 

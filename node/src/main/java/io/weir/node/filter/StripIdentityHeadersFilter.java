@@ -2,22 +2,22 @@ package io.weir.node.filter;
 
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 
 /**
  * Strips identity headers from client requests. Backends trust them, so clients must not set them on any route, even
  * one without authentication.
  */
 final class StripIdentityHeadersFilter implements Filter {
-    private final FieldName[] fields;
+    private final HeaderName[] fields;
 
-    StripIdentityHeadersFilter(FieldName[] fields) {
+    StripIdentityHeadersFilter(HeaderName[] fields) {
         this.fields = fields;
     }
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        for (FieldName field : fields) {
+        for (HeaderName field : fields) {
             exchange.request().removeClientHeader(field);
         }
         return Outcome.CONTINUE;

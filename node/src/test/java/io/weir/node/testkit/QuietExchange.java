@@ -5,7 +5,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.testkit.StubContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.util.concurrent.Executor;
@@ -42,7 +42,7 @@ public record QuietExchange(TestExchange exchange) implements StubContext {
     public void identify(Identity identity) {}
 
     @Override
-    public void removeClientHeader(FieldName name) {}
+    public void removeClientHeader(HeaderName name) {}
 
     @Override
     public void removeQueryParameter(String name) {}

@@ -13,7 +13,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.testkit.StubContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -153,7 +153,7 @@ public final class TestExchange implements StubContext, CoreContext {
     }
 
     @Override
-    public void removeClientHeader(FieldName name) {
+    public void removeClientHeader(HeaderName name) {
         droppedFields.add(name.toString());
     }
 

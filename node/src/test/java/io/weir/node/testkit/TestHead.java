@@ -1,6 +1,6 @@
 package io.weir.node.testkit;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ import java.util.Locale;
  * already normal.
  */
 public final class TestHead implements RequestHead {
-    private static final FieldName HOST = FieldName.of("host");
+    private static final HeaderName HOST = HeaderName.of("host");
 
     private final byte[] buffer;
     private final String methodText;

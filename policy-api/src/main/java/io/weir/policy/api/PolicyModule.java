@@ -4,7 +4,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +58,6 @@ public interface PolicyModule extends PolicyKind.Provider {
         Caches caches();
 
         /** The headers in which backends get the client's identity. */
-        FieldName[] identityHeaders();
+        HeaderName[] identityHeaders();
     }
 }

@@ -1,21 +1,21 @@
 package io.weir.policy.api;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 
 /** The request id header name, prepared for matching and writing. Immutable. */
 public final class RequestIdHeader {
     public static final RequestIdHeader DEFAULT = new RequestIdHeader("X-Request-Id");
 
-    private final FieldName name;
+    private final HeaderName name;
     private final byte[] lineStart;
 
     public RequestIdHeader(String name) {
-        this.name = FieldName.of(name);
+        this.name = HeaderName.of(name);
         this.lineStart = Octets.ascii(name + ": ");
     }
 
-    public FieldName name() {
+    public HeaderName name() {
         return name;
     }
 

@@ -1,7 +1,7 @@
 package io.weir.policy.api;
 
 import io.weir.protocol.grpc.GrpcWebForm;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import org.jspecify.annotations.Nullable;
 
@@ -26,19 +26,19 @@ public interface UpstreamRequest {
 
     /** All values of a header, joined by commas; null if there is none. */
     @Nullable
-    String header(FieldName name);
+    String header(HeaderName name);
 
     /** @param value ISO-8859-1, without line ends */
-    void setHeader(FieldName name, String value);
+    void setHeader(HeaderName name, String value);
 
     /** Appends any number of lines {@code Name: value\r\n}. The array is shared and must not be modified. */
     void addLines(byte[] lines);
 
     /** Removes a header, whether the client, a filter or the gateway added it. */
-    void removeHeader(FieldName name);
+    void removeHeader(HeaderName name);
 
     /** Removes a header of the client, such as a credential. Lines of {@link #addLines} and of the gateway stay. */
-    void removeClientHeader(FieldName name);
+    void removeClientHeader(HeaderName name);
 
     void removeQueryParameter(String name);
 

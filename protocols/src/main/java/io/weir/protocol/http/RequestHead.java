@@ -62,7 +62,7 @@ public interface RequestHead {
     String listener();
 
     /** Index of the first header called {@code name} at or after {@code from}, or -1. */
-    default int indexOf(FieldName name, int from) {
+    default int indexOf(HeaderName name, int from) {
         byte[] buffer = buffer();
         for (int i = from, n = headerCount(); i < n; i++) {
             if (name.matches(buffer, nameStart(i), nameEnd(i))) {
@@ -73,13 +73,13 @@ public interface RequestHead {
     }
 
     /** The first value of {@code name} (ISO-8859-1), or null. Allocates; avoid on the hot path. */
-    default @Nullable String header(FieldName name) {
+    default @Nullable String header(HeaderName name) {
         int i = indexOf(name, 0);
         return i < 0 ? null : text(valueStart(i), valueEnd(i));
     }
 
     /** All values of {@code name} (ISO-8859-1), or null. Allocates; avoid on the hot path. */
-    default @Nullable String joined(FieldName name, String between) {
+    default @Nullable String joined(HeaderName name, String between) {
         int first = indexOf(name, 0);
         int next = first < 0 ? -1 : indexOf(name, first + 1);
         if (next < 0) {

@@ -2,8 +2,8 @@ package io.weir.node.dataplane.body;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ public final class BodyReader {
      * @param refused headers removed from the head, which make the body malformed if they appear as trailers; may
      *     change until the trailers arrive
      */
-    public void beginRequest(FieldTable fields, List<FieldName> refused) {
+    public void beginRequest(FieldTable fields, List<HeaderName> refused) {
         Framing requests =
                 fields.chunked() ? Framing.CHUNKED : fields.contentLength() > 0 ? Framing.LENGTH : Framing.NONE;
         begin(requests, fields, refused);
@@ -86,7 +86,7 @@ public final class BodyReader {
         chunks.keepTrailers();
     }
 
-    private void begin(Framing newFraming, FieldTable fields, List<FieldName> refused) {
+    private void begin(Framing newFraming, FieldTable fields, List<HeaderName> refused) {
         framing = newFraming;
         left = newFraming == Framing.LENGTH ? fields.contentLength() : 0;
         data = 0;

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.body;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.TrailerLine;
 import java.io.ByteArrayOutputStream;
@@ -42,11 +42,11 @@ final class ChunkScanner {
     private int trailerLength;
     private int trailersTotal;
     private long data;
-    private List<FieldName> refused = List.of();
+    private List<HeaderName> refused = List.of();
     private @Nullable ByteArrayOutputStream kept;
 
     /** @param newRefused forbidden trailer names; read when the trailers arrive */
-    void clear(List<FieldName> newRefused) {
+    void clear(List<HeaderName> newRefused) {
         refused = newRefused;
         kept = null;
         part = Part.SIZE;

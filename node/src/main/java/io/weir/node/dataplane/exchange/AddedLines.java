@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -11,7 +11,7 @@ final class AddedLines {
     private AddedLines() {}
 
     /** The header's values joined by commas, or null if absent. */
-    static @Nullable String find(List<byte[]> blocks, FieldName name) {
+    static @Nullable String find(List<byte[]> blocks, HeaderName name) {
         String found = null;
         for (byte[] block : blocks) {
             for (int start = 0; start < block.length; start = end(block, start)) {
@@ -28,7 +28,7 @@ final class AddedLines {
     }
 
     /** Removes the header's lines. */
-    static void drop(List<byte[]> blocks, FieldName name) {
+    static void drop(List<byte[]> blocks, HeaderName name) {
         for (int i = 0; i < blocks.size(); i++) {
             byte[] block = blocks.get(i);
             if (!has(block, name)) {
@@ -44,7 +44,7 @@ final class AddedLines {
         }
     }
 
-    private static boolean has(byte[] block, FieldName name) {
+    private static boolean has(byte[] block, HeaderName name) {
         for (int start = 0; start < block.length; start = end(block, start)) {
             if (name.matches(block, start, colon(block, start))) {
                 return true;

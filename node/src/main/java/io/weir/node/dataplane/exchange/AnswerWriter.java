@@ -3,8 +3,8 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.decide.route.Relocation;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
@@ -233,8 +233,8 @@ public final class AnswerWriter {
 
     /** Rewrites upstream URLs in a response head to their client-facing form. Only changed values are rewritten. */
     static final class RelocatedHead {
-        private static final FieldName LOCATION = FieldName.of("location");
-        private static final FieldName CONTENT_LOCATION = FieldName.of("content-location");
+        private static final HeaderName LOCATION = HeaderName.of("location");
+        private static final HeaderName CONTENT_LOCATION = HeaderName.of("content-location");
 
         private RelocatedHead() {}
 

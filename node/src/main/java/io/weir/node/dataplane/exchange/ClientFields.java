@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBytes;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -12,11 +12,11 @@ import io.weir.protocol.http.ParsedRequest;
  * filter. Stateless.
  */
 final class ClientFields {
-    private static final FieldName[] NAMES = {
-        FieldName.of("x-forwarded-for"),
-        FieldName.of("x-forwarded-proto"),
-        FieldName.of("x-forwarded-host"),
-        FieldName.of("x-request-id")
+    private static final HeaderName[] NAMES = {
+        HeaderName.of("x-forwarded-for"),
+        HeaderName.of("x-forwarded-proto"),
+        HeaderName.of("x-forwarded-host"),
+        HeaderName.of("x-request-id")
     };
     private static final int CHAIN = 1;
     private static final int PROTO = 2;
@@ -32,7 +32,7 @@ final class ClientFields {
     private ClientFields() {}
 
     /** The bit for a generated header, or 0 if the gateway generates none of that name. */
-    static int bit(FieldName name) {
+    static int bit(HeaderName name) {
         for (int i = 0; i < NAMES.length; i++) {
             if (NAMES[i].equals(name)) {
                 return 1 << i;

@@ -7,8 +7,8 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.grpc.GrpcTimeout;
 import io.weir.protocol.grpc.GrpcWebForm;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** The gRPC state of an exchange, if any (gRPC PROTOCOL-HTTP2). Reused with its exchange; confined to its loop. */
 final class GrpcCall {
     static final String CONTENT_TYPE = "application/grpc";
-    private static final FieldName TIMEOUT = FieldName.of("grpc-timeout");
+    private static final HeaderName TIMEOUT = HeaderName.of("grpc-timeout");
 
-    private static final FieldName TYPE = FieldName.of("content-type");
-    private static final FieldName PUSHBACK = FieldName.of("grpc-retry-pushback-ms");
+    private static final HeaderName TYPE = HeaderName.of("content-type");
+    private static final HeaderName PUSHBACK = HeaderName.of("grpc-retry-pushback-ms");
     private static final byte[] STATUS = Octets.ascii("grpc-status");
     private static final byte[] GRPC = Octets.ascii(CONTENT_TYPE);
     private static final byte[] TIMEOUT_LINE = Octets.ascii("grpc-timeout: ");

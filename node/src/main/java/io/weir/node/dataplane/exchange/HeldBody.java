@@ -9,8 +9,8 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestTranslation;
 import io.weir.policy.api.support.HeapRoom;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * it. One exchange at a time; confined to its loop.
  */
 final class HeldBody implements RequestBody {
-    private static final FieldName CONTENT_LENGTH = FieldName.of("content-length");
+    private static final HeaderName CONTENT_LENGTH = HeaderName.of("content-length");
 
     /** Not applied yet; the first one is nearest to the client. */
     final List<Supplier<RequestTranslation>> translations = new ArrayList<>(0);

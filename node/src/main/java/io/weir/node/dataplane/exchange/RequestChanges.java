@@ -5,8 +5,8 @@ import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 /** The changes that filters make to a request head; {@link RequestWriter} applies them. Reused; only on its event loop. */
 final class RequestChanges implements UpstreamRequest {
     /** A header that replaces all others of its name. */
-    record OwnField(FieldName name, String value) {}
+    record OwnField(HeaderName name, String value) {}
 
-    final List<FieldName> droppedFields = new ArrayList<>(4);
+    final List<HeaderName> droppedFields = new ArrayList<>(4);
     final List<byte[]> requestLines = new ArrayList<>(2);
     final List<String> droppedParameters = new ArrayList<>(0);
     final List<String> droppedCookies = new ArrayList<>(0);
     final List<OwnField> ownFields = new ArrayList<>(0);
     /** Headers that were removed must not return as trailers. */
-    final List<FieldName> refusedTrailers = new ArrayList<>(4);
+    final List<HeaderName> refusedTrailers = new ArrayList<>(4);
     /** Path and query in place of the client's, with {@link #ownMethod}. */
     @Nullable
     String ownTarget;
@@ -102,7 +102,7 @@ final class RequestChanges implements UpstreamRequest {
     }
 
     /** The client's header value, if it is forwarded. Values are joined by commas, cookies by semicolons. */
-    private @Nullable String clientHeader(FieldName name) {
+    private @Nullable String clientHeader(HeaderName name) {
         ParsedRequest request = exchange.request;
         FieldTable fields = request.headers();
         boolean cookies = CookieLines.COOKIE.equals(name);
@@ -144,7 +144,7 @@ final class RequestChanges implements UpstreamRequest {
     }
 
     @Override
-    public @Nullable String header(FieldName name) {
+    public @Nullable String header(HeaderName name) {
         for (OwnField field : ownFields) {
             if (field.name().equals(name)) {
                 return field.value();
@@ -155,7 +155,7 @@ final class RequestChanges implements UpstreamRequest {
     }
 
     @Override
-    public void setHeader(FieldName name, String value) {
+    public void setHeader(HeaderName name, String value) {
         removeHeader(name);
         ownFields.add(new OwnField(name, value));
     }
@@ -166,14 +166,14 @@ final class RequestChanges implements UpstreamRequest {
     }
 
     @Override
-    public void removeHeader(FieldName name) {
+    public void removeHeader(HeaderName name) {
         removeClientHeader(name);
         AddedLines.drop(requestLines, name);
         withheld |= ClientFields.bit(name);
     }
 
     @Override
-    public void removeClientHeader(FieldName name) {
+    public void removeClientHeader(HeaderName name) {
         droppedFields.add(name);
         if (!withoutTrailers) {
             refusedTrailers.add(name);
@@ -205,9 +205,9 @@ final class RequestChanges implements UpstreamRequest {
 
     /** What the route's edits remove or replace, they do of what filters have said, too. */
     void settleFields() {
-        FieldName[] edited = exchange.sheet().requestRemoved();
+        HeaderName[] edited = exchange.sheet().requestRemoved();
         for (int i = 0; i < edited.length; i++) {
-            FieldName name = edited[i];
+            HeaderName name = edited[i];
             AddedLines.drop(requestLines, name);
             if (!ownFields.isEmpty()) {
                 ownFields.removeIf(field -> field.name().equals(name));

@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBytes;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -204,7 +204,7 @@ final class RequestWriter {
         };
     }
 
-    static boolean isDropped(byte[] buffer, FieldTable fields, int field, List<FieldName> dropped) {
+    static boolean isDropped(byte[] buffer, FieldTable fields, int field, List<HeaderName> dropped) {
         for (int i = 0; i < dropped.size(); i++) {
             if (dropped.get(i).matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 return true;
@@ -248,7 +248,7 @@ final class RequestWriter {
 
     /** Rewrites {@code Cookie} headers, only for requests from which filters drop cookies. */
     static final class CookieLines {
-        static final FieldName COOKIE = FieldName.of("cookie");
+        static final HeaderName COOKIE = HeaderName.of("cookie");
         private static final byte[] LINE = Octets.ascii("Cookie: ");
         private static final byte[] BETWEEN = Octets.ascii("; ");
 

@@ -6,7 +6,7 @@ import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.ServedAnswer;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The changes that filters make to a response, or the response that they send. Reused; only on its event loop. */
 final class ResponseChanges implements ClientResponse {
-    private static final FieldName ACCEPT_ENCODING = FieldName.of("accept-encoding");
+    private static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
 
     record OwnAnswer(int status, String contentType, byte[] body) {}
 

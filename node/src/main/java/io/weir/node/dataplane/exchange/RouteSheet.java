@@ -5,8 +5,8 @@ import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.decide.route.Relocation;
 import io.weir.node.state.RoutePlan;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A route's header edits and path rewrite, precomputed as bytes. Immutable. */
 final class RouteSheet {
-    private static final FieldName VIA = FieldName.of("via");
+    private static final HeaderName VIA = HeaderName.of("via");
     private static final String TYPE = "Content-Type";
 
     final RoutePlan plan;
@@ -43,9 +43,9 @@ final class RouteSheet {
     final @Nullable Relocation relocation;
 
     final byte[] fixedBody;
-    private final FieldName[] requestRemoved;
-    private final FieldName[] responseRemoved;
-    private final FieldName[] missingNames;
+    private final HeaderName[] requestRemoved;
+    private final HeaderName[] responseRemoved;
+    private final HeaderName[] missingNames;
     private final byte[][] missingLines;
     private final @Nullable VaryLine vary;
 
@@ -59,7 +59,7 @@ final class RouteSheet {
         Map<String, String> missing = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         missing.putAll(plan.missing());
         String varies = missing.remove("Vary");
-        missingNames = missing.keySet().stream().map(FieldName::of).toArray(FieldName[]::new);
+        missingNames = missing.keySet().stream().map(HeaderName::of).toArray(HeaderName[]::new);
         missingLines = missing.entrySet().stream().map(RouteSheet::line).toArray(byte[][]::new);
         responseLines = joined(lines(plan.response(), ""), plan.responseLines());
         ownAnswerLines = joined(lines(plan.response(), TYPE), plan.responseLines());
@@ -74,11 +74,11 @@ final class RouteSheet {
     }
 
     /** Includes the headers to set, which are removed first. */
-    private static FieldName[] removed(FieldEdits edits) {
+    private static HeaderName[] removed(FieldEdits edits) {
         return Stream.concat(edits.remove().stream(), edits.set().keySet().stream())
-                .map(FieldName::of)
+                .map(HeaderName::of)
                 .distinct()
-                .toArray(FieldName[]::new);
+                .toArray(HeaderName[]::new);
     }
 
     private @Nullable VaryLine unsaid(VaryLine line) {
@@ -108,7 +108,7 @@ final class RouteSheet {
     }
 
     /** Request headers that edits remove or replace. Must not be modified. */
-    FieldName[] requestRemoved() {
+    HeaderName[] requestRemoved() {
         return requestRemoved;
     }
 
@@ -138,7 +138,7 @@ final class RouteSheet {
         }
     }
 
-    private static boolean has(byte[] buffer, FieldTable fields, FieldName name) {
+    private static boolean has(byte[] buffer, FieldTable fields, HeaderName name) {
         for (int field = 0; field < fields.count(); field++) {
             if (name.matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 return true;
@@ -147,8 +147,8 @@ final class RouteSheet {
         return false;
     }
 
-    private static boolean removes(FieldName[] names, byte[] buffer, FieldTable fields, int field) {
-        for (FieldName name : names) {
+    private static boolean removes(HeaderName[] names, byte[] buffer, FieldTable fields, int field) {
+        for (HeaderName name : names) {
             if (name.matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 return true;
             }
@@ -158,7 +158,7 @@ final class RouteSheet {
 
     /** A {@code Vary} value (RFC 9110 §12.5.5) added to all responses of a route, unless already present. Immutable. */
     private static final class VaryLine {
-        private static final FieldName VARY = FieldName.of("vary");
+        private static final HeaderName VARY = HeaderName.of("vary");
         private static final byte[] BEGIN = Octets.ascii("Vary: ");
 
         private final byte[] name;

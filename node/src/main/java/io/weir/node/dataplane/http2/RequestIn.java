@@ -8,8 +8,8 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ final class RequestIn {
     private final int stream;
     private final boolean webSocket;
     private @Nullable BodyReader body;
-    private List<FieldName> refused = List.of();
+    private List<HeaderName> refused = List.of();
     private long announced = -1;
     private long arrived;
     private @Nullable ByteBuf pending;
@@ -39,7 +39,7 @@ final class RequestIn {
         received = whole;
     }
 
-    void beginBody(BodyReader newBody, FieldTable fields, List<FieldName> newRefused) {
+    void beginBody(BodyReader newBody, FieldTable fields, List<HeaderName> newRefused) {
         body = newBody;
         refused = newRefused;
         if (received || webSocket) {
@@ -175,7 +175,7 @@ final class RequestIn {
         private TrailerNames() {}
 
         /** Whether any of {@code lines}, each with CR LF, has one of {@code names}. */
-        static boolean anyOf(byte[] lines, List<FieldName> names) {
+        static boolean anyOf(byte[] lines, List<HeaderName> names) {
             if (names.isEmpty()) {
                 return false;
             }
@@ -195,7 +195,7 @@ final class RequestIn {
             return false;
         }
 
-        private static boolean isOne(byte[] lines, int start, int end, List<FieldName> names) {
+        private static boolean isOne(byte[] lines, int start, int end, List<HeaderName> names) {
             for (int i = 0; i < names.size(); i++) {
                 if (names.get(i).matches(lines, start, end)) {
                     return true;

@@ -1,15 +1,15 @@
 package io.weir.node.decide.protect;
 
 import io.weir.config.model.BrowserPolicy;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import java.util.List;
 
 /** CORS decisions (Fetch, CORS protocol). Pure; does not allocate for non-preflight requests. */
 public final class CorsRules {
-    private static final FieldName ORIGIN = FieldName.of("origin");
-    private static final FieldName REQUEST_HEADERS = FieldName.of("access-control-request-headers");
+    private static final HeaderName ORIGIN = HeaderName.of("origin");
+    private static final HeaderName REQUEST_HEADERS = HeaderName.of("access-control-request-headers");
     /** No legitimate preflight lists more header names. */
     private static final int MAX_NAMES = 100;
 
@@ -17,7 +17,7 @@ public final class CorsRules {
     private final boolean allowsAnyOrigin;
     private final List<String> methods;
     private final boolean anyMethod;
-    private final FieldName[] headers;
+    private final HeaderName[] headers;
     private final boolean anyHeader;
 
     /** The outcome of a preflight. */
@@ -34,7 +34,7 @@ public final class CorsRules {
         methods = policy.methods();
         anyMethod = methods.equals(BrowserPolicy.ANY);
         anyHeader = policy.headers().equals(BrowserPolicy.ANY);
-        headers = policy.headers().stream().map(FieldName::of).toArray(FieldName[]::new);
+        headers = policy.headers().stream().map(HeaderName::of).toArray(HeaderName[]::new);
     }
 
     /** Whether all origins are allowed, so that responses do not vary by origin. */
@@ -117,7 +117,7 @@ public final class CorsRules {
                 return false;
             }
         }
-        for (FieldName name : headers) {
+        for (HeaderName name : headers) {
             if (name.matches(buffer, start, end)) {
                 return true;
             }

@@ -1,7 +1,7 @@
 package io.weir.node.decide.protect;
 
 import io.weir.config.model.BrowserPolicy;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
@@ -11,9 +11,9 @@ import io.weir.protocol.http.RequestHead;
  * Metadata), else {@code Origin}, else {@code Referer}. Pure; does not allocate.
  */
 public final class CsrfRules {
-    private static final FieldName SITE = FieldName.of("sec-fetch-site");
-    private static final FieldName ORIGIN = FieldName.of("origin");
-    private static final FieldName REFERER = FieldName.of("referer");
+    private static final HeaderName SITE = HeaderName.of("sec-fetch-site");
+    private static final HeaderName ORIGIN = HeaderName.of("origin");
+    private static final HeaderName REFERER = HeaderName.of("referer");
     private static final byte[] SAME_ORIGIN = Octets.ascii("same-origin");
     private static final byte[] NONE = Octets.ascii("none");
     private static final byte[] HTTPS = Octets.ascii("https://");
@@ -78,7 +78,7 @@ public final class CsrfRules {
         return Octets.equalsIgnoreCase(head.buffer(), head.valueStart(field), head.valueEnd(field), value);
     }
 
-    private static boolean isSingle(RequestHead head, FieldName name, int field) {
+    private static boolean isSingle(RequestHead head, HeaderName name, int field) {
         return head.indexOf(name, field + 1) < 0;
     }
 

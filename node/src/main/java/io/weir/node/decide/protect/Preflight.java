@@ -1,6 +1,6 @@
 package io.weir.node.decide.protect;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * long as the preflight's head.
  */
 public final class Preflight implements RequestHead {
-    private static final FieldName ORIGIN = FieldName.of("origin");
-    private static final FieldName REQUEST_METHOD = FieldName.of("access-control-request-method");
+    private static final HeaderName ORIGIN = HeaderName.of("origin");
+    private static final HeaderName REQUEST_METHOD = HeaderName.of("access-control-request-method");
 
     private final RequestHead head;
     private final String methodText;

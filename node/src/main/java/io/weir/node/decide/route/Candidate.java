@@ -4,7 +4,7 @@ import io.weir.config.model.Route.Match;
 import io.weir.node.decide.route.RouteTable.Choice;
 import io.weir.node.decide.route.RouteTable.RouteSpec;
 import io.weir.protocol.http.Captures;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
@@ -29,7 +29,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
     private final FieldTest[] query;
 
     /** @param value null to test only for presence */
-    private record FieldTest(FieldName field, byte[] name, byte @Nullable [] value) {
+    private record FieldTest(HeaderName field, byte[] name, byte @Nullable [] value) {
         private static final FieldTest[] NONE = {};
 
         static FieldTest[] of(List<Match.FieldMatch> matches) {
@@ -37,7 +37,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
                     ? NONE
                     : matches.stream()
                             .map(match -> new FieldTest(
-                                    FieldName.of(match.name()),
+                                    HeaderName.of(match.name()),
                                     match.name().getBytes(StandardCharsets.UTF_8),
                                     match.value()
                                             .map(value -> value.getBytes(StandardCharsets.UTF_8))
@@ -93,7 +93,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
     }
 
     /** The headers for which it requires a specific value. */
-    List<FieldName> valuedHeaders() {
+    List<HeaderName> valuedHeaders() {
         return Arrays.stream(headers)
                 .filter(test -> test.value != null)
                 .map(FieldTest::field)
@@ -101,7 +101,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
     }
 
     /** The required value; {@code field} is one of {@link #valuedHeaders}. */
-    byte[] valueOf(FieldName field) {
+    byte[] valueOf(HeaderName field) {
         for (FieldTest test : headers) {
             if (test.value != null && test.field.equals(field)) {
                 return test.value;

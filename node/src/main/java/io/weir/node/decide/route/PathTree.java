@@ -2,7 +2,7 @@ package io.weir.node.decide.route;
 
 import io.weir.node.decide.route.RouteTable.Choice;
 import io.weir.protocol.http.Captures;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -211,7 +211,8 @@ final class PathTree {
             List<Choice> inOrder = new ArrayList<>();
             int from = 0;
             while (from < candidates.size()) {
-                Set<FieldName> common = new LinkedHashSet<>(candidates.get(from).valuedHeaders());
+                Set<HeaderName> common =
+                        new LinkedHashSet<>(candidates.get(from).valuedHeaders());
                 int to = endOfRun(from, common);
                 List<Candidate> run = candidates.subList(from, to);
                 if (run.size() >= WORTH_AN_INDEX) {
@@ -226,10 +227,10 @@ final class PathTree {
         }
 
         /** The end of the run from {@code from} that tests a common header's value. {@code common} retains those headers. */
-        private int endOfRun(int from, Set<FieldName> common) {
+        private int endOfRun(int from, Set<HeaderName> common) {
             int to = from + 1;
             while (to < candidates.size() && !common.isEmpty()) {
-                Set<FieldName> shared = new LinkedHashSet<>(common);
+                Set<HeaderName> shared = new LinkedHashSet<>(common);
                 shared.retainAll(candidates.get(to).valuedHeaders());
                 if (shared.isEmpty()) {
                     return to;
@@ -258,13 +259,13 @@ final class PathTree {
     private static final class FieldIndex implements Choice {
         private static final int[] FREE = new int[0];
 
-        private final FieldName field;
+        private final HeaderName field;
         private final Candidate[] candidates;
         private final byte[][] values;
         private final int[][] positions;
 
         /** @param candidates each requires a value of {@code field}; earlier ones win */
-        FieldIndex(FieldName field, List<Candidate> candidates) {
+        FieldIndex(HeaderName field, List<Candidate> candidates) {
             this.field = field;
             this.candidates = candidates.toArray(Candidate[]::new);
             Map<String, List<Integer>> byValue = new LinkedHashMap<>();

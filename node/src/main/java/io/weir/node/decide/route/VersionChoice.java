@@ -2,7 +2,7 @@ package io.weir.node.decide.route;
 
 import io.weir.config.model.Api;
 import io.weir.node.decide.protect.Preflight;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
@@ -12,11 +12,11 @@ import java.util.stream.IntStream;
 
 /** Selects an API version by header, query parameter or media type. Path versions are ordinary routes. Immutable. */
 public final class VersionChoice {
-    private static final FieldName ACCEPT = FieldName.of("accept");
-    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
+    private static final HeaderName ACCEPT = HeaderName.of("accept");
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
 
     private final Api.By by;
-    private final FieldName field;
+    private final HeaderName field;
     private final byte[] parameter;
     private final byte[][] names;
     private final int firstRoute;
@@ -30,7 +30,7 @@ public final class VersionChoice {
      */
     public VersionChoice(Api.Versioning versioning, List<String> names, int firstRoute, int byDefault, int unknown) {
         this.by = versioning.by();
-        this.field = by == Api.By.MEDIA_TYPE ? ACCEPT : FieldName.of(versioning.name());
+        this.field = by == Api.By.MEDIA_TYPE ? ACCEPT : HeaderName.of(versioning.name());
         this.parameter = versioning.name().getBytes(StandardCharsets.UTF_8);
         this.names = names.stream()
                 .map(name -> name.getBytes(StandardCharsets.UTF_8))
@@ -100,7 +100,7 @@ public final class VersionChoice {
     }
 
     /** The index of the version in the header; negative if absent or unknown ({@link MediaRange}). */
-    private int named(RequestHead head, FieldName in) {
+    private int named(RequestHead head, HeaderName in) {
         byte[] buffer = head.buffer();
         boolean plain = false;
         boolean foreign = false;

@@ -1,6 +1,6 @@
 package io.weir.node.decide.signature;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param secure whether the client used TLS
  */
 public record SignedRequest(RequestHead head, boolean secure) {
-    private static final FieldName HOST = FieldName.of("host");
+    private static final HeaderName HOST = HeaderName.of("host");
 
     /** The component's value; null if absent or ambiguous. */
     @Nullable
@@ -66,7 +66,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
 
     private @Nullable String field(Component component) {
         if (component.form() == Component.Form.BYTES) {
-            return isOverruled(component.name()) ? null : FieldForms.bytes(head, FieldName.of(component.name()));
+            return isOverruled(component.name()) ? null : FieldForms.bytes(head, HeaderName.of(component.name()));
         }
         String value = field(component.name());
         return switch (component.form()) {
@@ -91,7 +91,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
 
     /** All values of a header, joined as a list (§2.1); null if absent. */
     public @Nullable String field(String name) {
-        return isOverruled(name) ? null : head.joined(FieldName.of(name), ", ");
+        return isOverruled(name) ? null : head.joined(HeaderName.of(name), ", ");
     }
 
     /** Whether the head declares a body. */
@@ -179,7 +179,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
         }
 
         /** {@code bs}: null if the header is absent. */
-        static @Nullable String bytes(RequestHead head, FieldName name) {
+        static @Nullable String bytes(RequestHead head, HeaderName name) {
             StringBuilder all = new StringBuilder();
             for (int field = head.indexOf(name, 0); field >= 0; field = head.indexOf(name, field + 1)) {
                 byte[] line = Arrays.copyOfRange(head.buffer(), head.valueStart(field), head.valueEnd(field));

@@ -13,7 +13,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -47,14 +47,17 @@ final class AdaptFilter implements Filter {
     private static final int OK = 200;
     private static final int BAD = 400;
     private static final int USUAL_WITH_BODY = Method.POST.bit() | Method.PUT.bit() | Method.PATCH.bit();
-    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
-    private static final FieldName ACCEPT = FieldName.of("accept");
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+    private static final HeaderName ACCEPT = HeaderName.of("accept");
     /** Digests describe the original body; ranges refer to a representation that is not sent. */
-    private static final FieldName[] DIGEST_HEADERS = {
-        FieldName.of("content-digest"), FieldName.of("content-md5"), FieldName.of("digest"), FieldName.of("repr-digest")
+    private static final HeaderName[] DIGEST_HEADERS = {
+        HeaderName.of("content-digest"),
+        HeaderName.of("content-md5"),
+        HeaderName.of("digest"),
+        HeaderName.of("repr-digest")
     };
 
-    private static final FieldName[] RANGES = {FieldName.of("range"), FieldName.of("if-range")};
+    private static final HeaderName[] RANGES = {HeaderName.of("range"), HeaderName.of("if-range")};
 
     private final AdaptedVersion version;
     private final BoundedWork workers;
@@ -139,7 +142,7 @@ final class AdaptFilter implements Filter {
 
     private AdaptInput captureInput(FilterContext exchange, @Nullable MediaType type) {
         Map<String, String> fields = new HashMap<>();
-        for (FieldName name : version.fieldsRead()) {
+        for (HeaderName name : version.fieldsRead()) {
             String value = exchange.request().header(name);
             if (value != null) {
                 fields.put(name.toString(), value);
@@ -197,8 +200,8 @@ final class AdaptFilter implements Filter {
         AdaptedMessage message = adapted.message;
         message.fields()
                 .forEach((name, value) -> value.ifPresentOrElse(
-                        text -> exchange.request().setHeader(FieldName.of(name), text),
-                        () -> exchange.request().removeClientHeader(FieldName.of(name))));
+                        text -> exchange.request().setHeader(HeaderName.of(name), text),
+                        () -> exchange.request().removeClientHeader(HeaderName.of(name))));
         if (adapted.body != null) {
             replace(exchange, adapted.body);
         }
@@ -216,8 +219,8 @@ final class AdaptFilter implements Filter {
         drop(exchange, DIGEST_HEADERS);
     }
 
-    private static void drop(FilterContext exchange, FieldName[] names) {
-        for (FieldName name : names) {
+    private static void drop(FilterContext exchange, HeaderName[] names) {
+        for (HeaderName name : names) {
             exchange.request().removeClientHeader(name);
         }
     }
@@ -227,14 +230,14 @@ final class AdaptFilter implements Filter {
         exchange.request()
                 .setTarget(exchange.request().method(), naming.path(message.path()), naming.query(message.query()));
         if (naming.by() == Api.By.HEADER) {
-            exchange.request().setHeader(FieldName.of(naming.name()), naming.backendVersion());
+            exchange.request().setHeader(HeaderName.of(naming.name()), naming.backendVersion());
         } else if (naming.by() == Api.By.MEDIA_TYPE) {
             rename(exchange, ACCEPT);
             rename(exchange, CONTENT_TYPE);
         }
     }
 
-    private void rename(FilterContext exchange, FieldName name) {
+    private void rename(FilterContext exchange, HeaderName name) {
         String value = exchange.request().header(name);
         String renamed = value == null ? null : version.naming().mediaTypes(value);
         if (renamed != null && !renamed.equals(value)) {

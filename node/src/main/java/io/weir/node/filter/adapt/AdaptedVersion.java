@@ -10,7 +10,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.DocumentFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.StagingException;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
  * @param smallBytes larger bodies are adapted on workers, to keep the event loop free
  */
 public record AdaptedVersion(
-        AdaptationChain chain, VersionNaming naming, List<FieldName> fieldsRead, int mostBytes, int smallBytes) {
+        AdaptationChain chain, VersionNaming naming, List<HeaderName> fieldsRead, int mostBytes, int smallBytes) {
     /** Guards against bodies whose processing time is out of proportion to their size. */
     static final JsonLimits LIMITS = new JsonLimits(100, 100_000, 1_000_000, Integer.MAX_VALUE, 10_000, false);
 
@@ -50,7 +50,7 @@ public record AdaptedVersion(
         return new AdaptedVersion(
                 chain,
                 new VersionNaming(api, version, versions.get(versions.size() - 1)),
-                chain.fieldsRead().stream().map(FieldName::of).toList(),
+                chain.fieldsRead().stream().map(HeaderName::of).toList(),
                 adaptations.stream().mapToInt(Adaptation::bodyBytes).min().orElse(Adaptation.BODY_BYTES),
                 small(adaptations));
     }

@@ -4,7 +4,7 @@ import io.weir.config.model.Api;
 import io.weir.node.filter.adapt.VersionNaming.MediaVersions;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
@@ -17,11 +17,11 @@ import java.util.List;
  */
 public final class VersionNameFilter implements Filter {
     private static final Problem TWICE = Problem.of(400, "unknown-version", "The version is specified more than once");
-    private static final FieldName ACCEPT = FieldName.of("accept");
+    private static final HeaderName ACCEPT = HeaderName.of("accept");
 
     private final Api.By by;
-    private final FieldName field;
-    private final FieldName alike;
+    private final HeaderName field;
+    private final HeaderName alike;
     private final byte[] parameter;
     private final String chosen;
     private final List<String> others;
@@ -30,8 +30,8 @@ public final class VersionNameFilter implements Filter {
     public VersionNameFilter(Api api, Api.Version chosen) {
         this.by = api.versioning().by();
         String name = by == Api.By.MEDIA_TYPE ? "accept" : api.versioning().name();
-        this.field = by == Api.By.HEADER ? FieldName.of(name) : ACCEPT;
-        this.alike = by == Api.By.HEADER ? FieldName.loose(name) : ACCEPT;
+        this.field = by == Api.By.HEADER ? HeaderName.of(name) : ACCEPT;
+        this.alike = by == Api.By.HEADER ? HeaderName.loose(name) : ACCEPT;
         this.parameter = name.getBytes(StandardCharsets.UTF_8);
         this.chosen = chosen.name();
         this.others = api.versions().stream()

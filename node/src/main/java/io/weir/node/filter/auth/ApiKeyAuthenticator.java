@@ -5,7 +5,7 @@ import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.QueryBytes;
@@ -18,9 +18,9 @@ final class ApiKeyAuthenticator implements Authenticator {
     private final ConsumerIndex consumers;
     private final CredentialStripper stripping;
     private final FailedLoginLimiter guesses;
-    private final FieldName field;
+    private final HeaderName field;
     /** Also matches the spellings that CGI treats as the same header. */
-    private final FieldName spellings;
+    private final HeaderName spellings;
 
     private final byte[] name;
     private final byte[] scheme;
@@ -30,8 +30,8 @@ final class ApiKeyAuthenticator implements Authenticator {
         consumers = parts.consumers();
         stripping = parts.stripping();
         guesses = parts.guesses();
-        field = FieldName.of(place.name());
-        spellings = FieldName.loose(place.name());
+        field = HeaderName.of(place.name());
+        spellings = HeaderName.loose(place.name());
         name = place.name().getBytes(StandardCharsets.UTF_8);
         scheme = place.scheme().orElse("").toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
     }

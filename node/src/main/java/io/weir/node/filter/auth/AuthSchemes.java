@@ -1,6 +1,6 @@
 package io.weir.node.filter.auth;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
@@ -14,7 +14,7 @@ final class AuthSchemes {
      *
      * @param lower the lower-case scheme; empty selects the first header's whole value
      */
-    static long find(RequestHead head, FieldName name, byte[] lower) {
+    static long find(RequestHead head, HeaderName name, byte[] lower) {
         for (int field = head.indexOf(name, 0); field >= 0; field = head.indexOf(name, field + 1)) {
             int start = head.valueStart(field);
             int end = head.valueEnd(field);
@@ -27,13 +27,13 @@ final class AuthSchemes {
     }
 
     /** Whether the header occurs more than once. */
-    static boolean isRepeated(RequestHead head, FieldName name) {
+    static boolean isRepeated(RequestHead head, HeaderName name) {
         int first = head.indexOf(name, 0);
         return first >= 0 && head.indexOf(name, first + 1) >= 0;
     }
 
     /** Whether there is another header that CGI treats as {@code name}. */
-    static boolean hasCgiAlias(RequestHead head, FieldName name, FieldName spellings) {
+    static boolean hasCgiAlias(RequestHead head, HeaderName name, HeaderName spellings) {
         for (int field = head.indexOf(spellings, 0); field >= 0; field = head.indexOf(spellings, field + 1)) {
             if (head.indexOf(name, field) != field) {
                 return true;

@@ -5,7 +5,7 @@ import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +115,7 @@ interface Authenticator {
      * @param keeps whether the policy forwards verified credentials
      */
     record CredentialStripper(boolean keeps) {
-        void header(FilterContext exchange, FieldName name) {
+        void header(FilterContext exchange, HeaderName name) {
             if (!keeps) {
                 exchange.request().removeClientHeader(name);
             }

@@ -14,7 +14,7 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -36,13 +36,13 @@ public final class AuthorizeFilter implements Filter {
     private final AccessDecision decision;
     private final @Nullable AuthenticateFilter authenticate;
     private final Set<String> challenges;
-    private final FieldName[] hidden;
+    private final HeaderName[] hidden;
 
     /**
      * @param authenticate the route's authentication filter
      * @param hidden identity headers, which rules must not see
      */
-    public AuthorizeFilter(AccessDecision decision, Optional<AuthenticateFilter> authenticate, FieldName[] hidden) {
+    public AuthorizeFilter(AccessDecision decision, Optional<AuthenticateFilter> authenticate, HeaderName[] hidden) {
         this.decision = decision;
         this.hidden = hidden;
         this.authenticate = authenticate.orElse(null);
@@ -99,10 +99,10 @@ public final class AuthorizeFilter implements Filter {
     static final class RequestSubject implements Subject {
         private final FilterContext exchange;
         private final @Nullable Identity identity;
-        private final FieldName[] hidden;
+        private final HeaderName[] hidden;
 
         /** @param hidden identity headers, which rules must not see */
-        RequestSubject(FilterContext exchange, @Nullable Identity identity, FieldName[] hidden) {
+        RequestSubject(FilterContext exchange, @Nullable Identity identity, HeaderName[] hidden) {
             this.exchange = exchange;
             this.identity = identity;
             this.hidden = hidden;
@@ -228,15 +228,15 @@ public final class AuthorizeFilter implements Filter {
          * credentials, which are secret, and identity headers, which clients could forge.
          */
         private static final class RequestHeaderMap extends AbstractMap<String, String> {
-            private static final FieldName[] SECRET = {
-                FieldName.of("authorization"), FieldName.of("proxy-authorization"), FieldName.of("cookie")
+            private static final HeaderName[] SECRET = {
+                HeaderName.of("authorization"), HeaderName.of("proxy-authorization"), HeaderName.of("cookie")
             };
 
             private final RequestHead head;
-            private final FieldName[] hidden;
+            private final HeaderName[] hidden;
 
             /** @param hidden further headers to omit */
-            RequestHeaderMap(RequestHead head, FieldName[] hidden) {
+            RequestHeaderMap(RequestHead head, HeaderName[] hidden) {
                 this.head = head;
                 this.hidden = hidden;
             }
@@ -251,7 +251,7 @@ public final class AuthorizeFilter implements Filter {
                 if (!(key instanceof String name) || !name.equals(name.toLowerCase(Locale.ROOT))) {
                     return null;
                 }
-                FieldName field = FieldName.of(name);
+                HeaderName field = HeaderName.of(name);
                 int first = head.indexOf(field, 0);
                 String found = first < 0 || isHidden(first) ? null : head.joined(field, ", ");
                 if (found != null && found.length() > Expression.MAX_VALUE_LENGTH) {
@@ -280,8 +280,8 @@ public final class AuthorizeFilter implements Filter {
                 return isOneOf(SECRET, field) || isOneOf(hidden, field);
             }
 
-            private boolean isOneOf(FieldName[] names, int field) {
-                for (FieldName name : names) {
+            private boolean isOneOf(HeaderName[] names, int field) {
+                for (HeaderName name : names) {
                     if (name.matches(head.buffer(), head.nameStart(field), head.nameEnd(field))) {
                         return true;
                     }

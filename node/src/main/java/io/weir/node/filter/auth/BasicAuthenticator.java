@@ -13,7 +13,7 @@ import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.StagingException;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class BasicAuthenticator implements Authenticator {
     private static final Problem OVERLOADED =
             Problem.of(503, "overloaded", "Too many passwords are waiting to be checked");
-    private static final FieldName AUTHORIZATION = FieldName.of("authorization");
+    private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     private static final String METHOD = "basic";
     private static final int MAX_BYTES = 1024 * 1024;
     private static final byte[] SCHEME = {'b', 'a', 's', 'i', 'c'};

@@ -7,7 +7,7 @@ import io.weir.node.filter.auth.token.IdentityProviders.TrustedCalls;
 import io.weir.node.state.HttpCalls;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.FieldTexts;
 import io.weir.protocol.http.value.IpAddress;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * anything else counts as unavailable.
  */
 final class ForwardAuthenticator implements Authenticator {
-    private static final FieldName AUTHORIZATION = FieldName.of("authorization");
+    private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     private static final int MAX_BYTES = 64 * 1024;
     /** Limit on concurrent calls. */
     private static final int MAX_CONCURRENT_CALLS = 5_000;
@@ -39,7 +39,7 @@ final class ForwardAuthenticator implements Authenticator {
     private final TrustedCalls calls;
     private final ConsumerIndex consumers;
     private final AuthRequestBuilder question;
-    private final FieldName[] identityHeaders;
+    private final HeaderName[] identityHeaders;
     private final boolean usesAuthorization;
     private final CredentialStripper stripping;
     private final AtomicInteger activeCalls = new AtomicInteger();
@@ -52,7 +52,7 @@ final class ForwardAuthenticator implements Authenticator {
         this.usesAuthorization = policy.requestFields().stream().anyMatch("Authorization"::equalsIgnoreCase);
         this.stripping = parts.stripping();
         this.identityHeaders =
-                policy.responseFields().stream().map(FieldName::loose).toArray(FieldName[]::new);
+                policy.responseFields().stream().map(HeaderName::loose).toArray(HeaderName[]::new);
     }
 
     @Override
@@ -87,7 +87,7 @@ final class ForwardAuthenticator implements Authenticator {
     /** Strips headers that only the auth server may set, and credentials meant for it. */
     @Override
     public void strip(FilterContext exchange) {
-        for (FieldName name : identityHeaders) {
+        for (HeaderName name : identityHeaders) {
             exchange.request().removeClientHeader(name);
         }
         if (usesAuthorization) {
@@ -158,15 +158,15 @@ final class ForwardAuthenticator implements Authenticator {
 
     /** Builds the request to the auth server. Immutable. */
     private static final class AuthRequestBuilder {
-        private static final FieldName COOKIE = FieldName.of("cookie");
+        private static final HeaderName COOKIE = HeaderName.of("cookie");
 
         private final List<String> copied;
-        private final FieldName[] names;
+        private final HeaderName[] names;
 
         /** @param copied request headers sent unchanged */
         AuthRequestBuilder(List<String> copied) {
             this.copied = copied;
-            this.names = copied.stream().map(FieldName::of).toArray(FieldName[]::new);
+            this.names = copied.stream().map(HeaderName::of).toArray(HeaderName[]::new);
         }
 
         Map<String, String> fields(FilterContext exchange) {
@@ -192,7 +192,7 @@ final class ForwardAuthenticator implements Authenticator {
             return fields;
         }
 
-        private static String values(RequestHead head, FieldName name) {
+        private static String values(RequestHead head, HeaderName name) {
             return Objects.requireNonNullElse(head.joined(name, ", "), "");
         }
     }

@@ -9,7 +9,7 @@ import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.util.EnumSet;
 import java.util.function.Predicate;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * message signatures.
  */
 final class HmacAuthenticator implements Authenticator {
-    private static final FieldName AUTHORIZATION = FieldName.of("authorization");
+    private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     private static final byte[] HMAC = {'h', 'm', 'a', 'c'};
     private static final byte[] SIGNATURE = {'s', 'i', 'g', 'n', 'a', 't', 'u', 'r', 'e'};
 

@@ -7,7 +7,7 @@ import io.weir.config.model.IdentityTemplate.Part;
 import io.weir.config.model.Policy;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.value.FieldTexts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class IdentityHeaders {
     private IdentityHeaders() {}
 
     /** All identity headers; empty if no policy authenticates. */
-    public static FieldName[] of(GatewayConfig document) {
+    public static HeaderName[] of(GatewayConfig document) {
         List<String> names = new ArrayList<>();
         for (Policy policy : document.policies()) {
             if (policy instanceof Policy.Authenticate authenticate) {
@@ -36,7 +36,7 @@ public final class IdentityHeaders {
                 authenticate.requirement().credentials().forEach(credential -> names.addAll(setBy(credential)));
             }
         }
-        return names.stream().distinct().map(FieldName::loose).toArray(FieldName[]::new);
+        return names.stream().distinct().map(HeaderName::loose).toArray(HeaderName[]::new);
     }
 
     /** The headers that an auth server passes to backends, except credentials, which clients may send themselves. */

@@ -6,7 +6,7 @@ import io.weir.config.model.Credential.TokenPlace;
 import io.weir.config.model.Policy;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.QueryBytes;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Strips credentials from {@code Referer}. Browsers send a page's query with its subrequests and links (RFC 9110 §10.1.3). */
 public final class RefererFilter implements Filter {
-    private static final FieldName REFERER = FieldName.of("referer");
+    private static final HeaderName REFERER = HeaderName.of("referer");
 
     private final byte[][] parameters;
 

@@ -11,7 +11,7 @@ import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.state.Replays;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * nothing about keys. Shared secrets are verified on the loop, public keys on a worker.
  */
 final class SignatureAuthenticator implements Authenticator {
-    private static final FieldName INPUT = FieldName.of("signature-input");
-    private static final FieldName INPUT_SPELLINGS = FieldName.loose("signature-input");
-    private static final FieldName SIGNATURE = FieldName.of("signature");
+    private static final HeaderName INPUT = HeaderName.of("signature-input");
+    private static final HeaderName INPUT_SPELLINGS = HeaderName.loose("signature-input");
+    private static final HeaderName SIGNATURE = HeaderName.of("signature");
 
     private final Credential.Signature policy;
     private final SignatureTerms terms;

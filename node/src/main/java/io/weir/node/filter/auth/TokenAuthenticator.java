@@ -13,7 +13,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
 import io.weir.protocol.hash.Sha256;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
@@ -150,15 +150,15 @@ final class TokenAuthenticator implements Authenticator {
     private static final class TokenLocation {
         static final long NONE = -1;
 
-        private static final FieldName AUTHORIZATION = FieldName.of("authorization");
+        private static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
         private static final byte[] BEARER = Octets.ascii("bearer");
         private static final byte[] NO_SCHEME = new byte[0];
 
         private final Place place;
         private final String name;
-        private final FieldName field;
+        private final HeaderName field;
         /** Also matches the spellings that CGI treats as the same header. */
-        private final FieldName spellings;
+        private final HeaderName spellings;
 
         private final byte[] parameter;
         private final byte[] scheme;
@@ -167,8 +167,8 @@ final class TokenAuthenticator implements Authenticator {
         TokenLocation(Optional<TokenPlace> from, CredentialStripper stripping) {
             place = from.map(TokenPlace::place).orElse(Place.HEADER);
             name = from.map(TokenPlace::name).orElse("");
-            field = from.isEmpty() ? AUTHORIZATION : FieldName.of(name);
-            spellings = FieldName.loose(field.toString());
+            field = from.isEmpty() ? AUTHORIZATION : HeaderName.of(name);
+            spellings = HeaderName.loose(field.toString());
             scheme = field.equals(AUTHORIZATION) ? BEARER : NO_SCHEME;
             parameter = name.getBytes(StandardCharsets.UTF_8);
             this.stripping = stripping;

@@ -8,7 +8,7 @@ import io.weir.node.decide.coding.AcceptEncoding;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@code compress} policy: encodes responses in the client's preferred coding (RFC 9110 §12.5.3). */
 public final class CompressFilter implements Filter {
-    static final FieldName ACCEPT_ENCODING = FieldName.of("accept-encoding");
-    private static final FieldName IF_MATCH = FieldName.of("if-match");
+    static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
+    private static final HeaderName IF_MATCH = HeaderName.of("if-match");
 
     /** Active compressors per loop. Each takes up to 1.5 MiB, and event streams can last for hours. */
     private static final int MAX_ACTIVE = 256;

@@ -7,7 +7,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestTranslation;
 import io.weir.policy.api.support.ContentEncoding;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 /** The {@code decompress} policy: decodes request bodies for later filters and backends (RFC 9110 §8.4). */
 public final class DecompressFilter implements Filter {
     private static final Problem UNKNOWN = Problem.of(415, "unsupported-media-type", "Unsupported content encoding");
-    private static final List<FieldName> OF_CODED_BYTES = List.of(
+    private static final List<HeaderName> OF_CODED_BYTES = List.of(
             ContentEncoding.HEADER,
-            FieldName.of("content-digest"),
-            FieldName.of("repr-digest"),
-            FieldName.of("content-md5"),
-            FieldName.of("digest"));
+            HeaderName.of("content-digest"),
+            HeaderName.of("repr-digest"),
+            HeaderName.of("content-md5"),
+            HeaderName.of("digest"));
 
     private final CodingPolicy.Decompress policy;
     private final List<ContentCoding> codings;

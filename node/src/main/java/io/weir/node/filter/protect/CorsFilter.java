@@ -6,7 +6,7 @@ import io.weir.node.decide.protect.CorsRules;
 import io.weir.node.decide.protect.Preflight;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -34,8 +34,8 @@ public final class CorsFilter implements Filter {
                     "Access-Control-Max-Age"));
 
     private static final Problem REFUSED = Problem.of(403, "preflight-refused", "CORS preflight rejected");
-    private static final FieldName REQUEST_HEADERS = FieldName.of("access-control-request-headers");
-    private static final FieldName PRIVATE_NETWORK = FieldName.of("access-control-request-private-network");
+    private static final HeaderName REQUEST_HEADERS = HeaderName.of("access-control-request-headers");
+    private static final HeaderName PRIVATE_NETWORK = HeaderName.of("access-control-request-private-network");
     private static final byte[] TRUE = Octets.ascii("true");
     private static final byte[] ORIGIN_LINE = Octets.ascii("Access-Control-Allow-Origin: ");
     private static final byte[] ANY_ORIGIN = Octets.ascii("Access-Control-Allow-Origin: *");

@@ -3,7 +3,7 @@ package io.weir.node.filter.protect;
 import io.weir.config.model.ProtectionPolicy;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -17,7 +17,7 @@ public final class RequestLimitsFilter implements Filter {
     private static final Problem TYPE = Problem.of(415, "unsupported-media-type", "Unsupported media type");
     private static final Problem NO_TYPE = TYPE.withDetail("The request has a body but no Content-Type");
     private static final Problem MANY_TYPES = TYPE.withDetail("Content-Type appears more than once");
-    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
 
     private final ProtectionPolicy.RequestLimits policy;
     private final MediaTypes types;

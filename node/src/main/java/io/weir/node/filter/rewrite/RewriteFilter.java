@@ -9,7 +9,7 @@ import io.weir.policy.api.support.CompiledTemplate;
 import io.weir.policy.api.support.CompiledTemplate.EncodingContext;
 import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import io.weir.policy.api.support.Escapes;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.QueryEdits;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ import java.util.Set;
  * values are resolved and validated before forwarding. HEAD keeps its method, and WebSocket responses are not changed.
  */
 public final class RewriteFilter implements Filter {
-    private static final FieldName CONTENT_LENGTH = FieldName.of("content-length");
+    private static final HeaderName CONTENT_LENGTH = HeaderName.of("content-length");
     private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH");
     private static final byte[] NO_BODY = {
         'C', 'o', 'n', 't', 'e', 'n', 't', '-', 'L', 'e', 'n', 'g', 't', 'h', ':', ' ', '0', '\r', '\n'
@@ -101,19 +101,19 @@ public final class RewriteFilter implements Filter {
     static final class HeaderRewrites {
         private static final Set<String> URLS = Set.of("location", "content-location", "refresh", "link");
 
-        private final FieldName[] dropped;
-        private final FieldName[] set;
-        private final FieldName[] old;
-        private final FieldName[] renamed;
+        private final HeaderName[] dropped;
+        private final HeaderName[] set;
+        private final HeaderName[] old;
+        private final HeaderName[] renamed;
         private final String[] newNames;
         private final CompiledEdits filled;
 
         HeaderRewrites(TemplateEdits edits) {
-            dropped = edits.remove().stream().map(FieldName::of).toArray(FieldName[]::new);
-            set = edits.set().keySet().stream().map(FieldName::of).toArray(FieldName[]::new);
-            old = edits.rename().keySet().stream().map(FieldName::of).toArray(FieldName[]::new);
+            dropped = edits.remove().stream().map(HeaderName::of).toArray(HeaderName[]::new);
+            set = edits.set().keySet().stream().map(HeaderName::of).toArray(HeaderName[]::new);
+            old = edits.rename().keySet().stream().map(HeaderName::of).toArray(HeaderName[]::new);
             newNames = edits.rename().values().toArray(String[]::new);
-            renamed = edits.rename().values().stream().map(FieldName::of).toArray(FieldName[]::new);
+            renamed = edits.rename().values().stream().map(HeaderName::of).toArray(HeaderName[]::new);
             filled = CompiledEdits.of(edits, HeaderRewrites::encodingFor);
         }
 
@@ -125,7 +125,7 @@ public final class RewriteFilter implements Filter {
         /** Resolves all values before anything is changed. */
         Prepared prepare(FilterContext exchange) throws TemplateValueException {
             StringBuilder lines = new StringBuilder();
-            List<FieldName> gone = new ArrayList<>(dropped.length + set.length + 2 * old.length);
+            List<HeaderName> gone = new ArrayList<>(dropped.length + set.length + 2 * old.length);
             gone.addAll(List.of(dropped));
             for (int i = 0; i < old.length; i++) {
                 String value = gone.contains(old[i]) ? null : exchange.request().header(old[i]);
@@ -147,7 +147,7 @@ public final class RewriteFilter implements Filter {
         }
 
         /** The resolved edits for one request. */
-        record Prepared(List<FieldName> gone, byte[] lines) {
+        record Prepared(List<HeaderName> gone, byte[] lines) {
             void apply(FilterContext exchange) {
                 gone.forEach(exchange.request()::removeHeader);
                 if (lines.length > 0) {

@@ -17,7 +17,7 @@ import io.weir.node.testkit.TestExchange;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +43,7 @@ final class AuthorizeFilterTest {
                 new ConsumerIndex(List.of(), Revocations.NONE),
                 ports,
                 new AuthenticationState(ports));
-        return new AuthorizeFilter(new AccessDecision(rule), Optional.of(authenticate), new FieldName[0]);
+        return new AuthorizeFilter(new AccessDecision(rule), Optional.of(authenticate), new HeaderName[0]);
     }
 
     private static TestExchange exchange(String method, String group, Set<String> scopes) {
@@ -114,7 +114,7 @@ final class AuthorizeFilterTest {
         assertThat(refusal(filter(posting), nobody)).isEqualTo("forbidden");
         assertThat(nobody.responseFields).isEmpty();
         AuthorizeFilter unasked = new AuthorizeFilter(
-                new AccessDecision(new AccessRule.Group("gold")), Optional.empty(), new FieldName[0]);
+                new AccessDecision(new AccessRule.Group("gold")), Optional.empty(), new HeaderName[0]);
         assertThat(refusal(unasked, TestExchange.of("GET /"))).isEqualTo("forbidden");
     }
 }

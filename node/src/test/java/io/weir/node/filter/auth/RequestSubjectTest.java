@@ -11,7 +11,7 @@ import io.weir.node.testkit.TestExchange;
 import io.weir.node.testkit.TestHead;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RequestSubjectTest {
-    private static final FieldName[] HIDDEN = {FieldName.loose("X-Consumer-Name")};
+    private static final HeaderName[] HIDDEN = {HeaderName.loose("X-Consumer-Name")};
     private static final String HEAD =
             """
             GET /c?d=e HTTP/1.1

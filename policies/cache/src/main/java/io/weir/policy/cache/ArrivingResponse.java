@@ -4,7 +4,7 @@ import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.cache.decide.Reuse;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,11 +22,11 @@ import java.util.function.Consumer;
  * @param lasting the body for this node's clients
  */
 record ArrivingResponse(
-        CachedResponse entry, GrowingBody body, List<FieldName> vary, String variant, ResumableBody lasting) {
+        CachedResponse entry, GrowingBody body, List<HeaderName> vary, String variant, ResumableBody lasting) {
     /** @param head the originating request */
     static ArrivingResponse of(
             CacheStore store, CacheRequest asked, RequestHead head, CachedResponse entry, GrowingBody body) {
-        List<FieldName> vary = entry.head().vary().stream().map(FieldName::of).toList();
+        List<HeaderName> vary = entry.head().vary().stream().map(HeaderName::of).toList();
         ResumeFetch.ResumeTarget wanted =
                 new ResumeFetch.ResumeTarget(store, asked.unconditional(), entry, body.length());
         return new ArrivingResponse(entry, body, vary, Variants.values(vary, head), new ResumableBody(wanted, body));

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
     /** The client's conditional and range headers. */
-    private static final List<FieldName> CLIENT_HEADERS = List.of(
+    private static final List<HeaderName> CLIENT_HEADERS = List.of(
             CacheRequest.RANGE, CacheRequest.IF_RANGE, CacheRequest.IF_NONE_MATCH, CacheRequest.IF_MODIFIED_SINCE);
 
     private static final byte[] NOTHING = {};

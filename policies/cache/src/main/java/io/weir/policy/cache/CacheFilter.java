@@ -6,7 +6,7 @@ import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.InvalidationFilter.Invalidation;
 import io.weir.policy.cache.UpstreamFetch.HeadFetch;
 import io.weir.policy.cache.decide.Reuse;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public final class CacheFilter implements Filter {
 
     /** @param identity the identity headers sent to backends */
     public CacheFilter(
-            CachePolicy policy, CacheStores stores, RouteKey route, ResourceAliases same, FieldName... identity) {
+            CachePolicy policy, CacheStores stores, RouteKey route, ResourceAliases same, HeaderName... identity) {
         this.same = same;
         this.route = route;
         this.stores = stores;

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.Cookies;
 import io.weir.protocol.http.value.QueryParameter;
@@ -16,22 +16,22 @@ import java.util.TreeSet;
 
 /** Computes the cache keys of one policy. Thread-safe. */
 final class CacheKeyRule {
-    private static final FieldName[] OVERRIDES = {
-        FieldName.loose("x-http-method-override"),
-        FieldName.loose("x-http-method"),
-        FieldName.loose("x-method-override"),
-        FieldName.loose("x-original-url"),
-        FieldName.loose("x-rewrite-url"),
-        FieldName.loose("x-original-host"),
-        FieldName.loose("x-host"),
-        FieldName.loose("x-http-host-override"),
-        FieldName.loose("x-original-uri"),
-        FieldName.loose("x-override-url"),
-        FieldName.loose("x-url-scheme"),
-        FieldName.loose("x-middleware-prefetch"),
-        FieldName.loose("x-invoke-status"),
+    private static final HeaderName[] OVERRIDES = {
+        HeaderName.loose("x-http-method-override"),
+        HeaderName.loose("x-http-method"),
+        HeaderName.loose("x-method-override"),
+        HeaderName.loose("x-original-url"),
+        HeaderName.loose("x-rewrite-url"),
+        HeaderName.loose("x-original-host"),
+        HeaderName.loose("x-host"),
+        HeaderName.loose("x-http-host-override"),
+        HeaderName.loose("x-original-uri"),
+        HeaderName.loose("x-override-url"),
+        HeaderName.loose("x-url-scheme"),
+        HeaderName.loose("x-middleware-prefetch"),
+        HeaderName.loose("x-invoke-status"),
     };
-    private static final FieldName CONNECTION = FieldName.of("connection");
+    private static final HeaderName CONNECTION = HeaderName.of("connection");
 
     /** Legitimate {@code Connection} options. */
     private static final Set<String> OF_CONNECTIONS =
@@ -40,7 +40,7 @@ final class CacheKeyRule {
     private final GatewaySetHeaders own = new GatewaySetHeaders();
 
     private final Optional<List<String>> query;
-    private final List<FieldName> headers;
+    private final List<HeaderName> headers;
     private final List<String> cookies;
     private final boolean consumer;
     private final boolean authenticated;
@@ -48,7 +48,7 @@ final class CacheKeyRule {
     CacheKeyRule(CachePolicy policy) {
         authenticated = policy.authenticated();
         query = policy.query();
-        headers = policy.headers().stream().map(FieldName::of).toList();
+        headers = policy.headers().stream().map(HeaderName::of).toList();
         cookies = policy.cookies();
         consumer = policy.consumer();
     }
@@ -68,7 +68,7 @@ final class CacheKeyRule {
      * cache. Also true if a significant header is hidden from the backend.
      */
     boolean isOverridden(RequestHead head) {
-        for (FieldName name : OVERRIDES) {
+        for (HeaderName name : OVERRIDES) {
             if (head.indexOf(name, 0) >= 0 && headers.stream().noneMatch(counted -> same(counted, name))) {
                 return true;
             }
@@ -84,14 +84,14 @@ final class CacheKeyRule {
         }
         for (String name : named.split(",", -1)) {
             String field = name.strip().toLowerCase(Locale.ROOT);
-            if (!OF_CONNECTIONS.contains(field) && head.indexOf(FieldName.of(field), 0) >= 0) {
+            if (!OF_CONNECTIONS.contains(field) && head.indexOf(HeaderName.of(field), 0) >= 0) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean same(FieldName one, FieldName other) {
+    private static boolean same(HeaderName one, HeaderName other) {
         return one.toString().equals(other.toString());
     }
 
@@ -149,7 +149,7 @@ final class CacheKeyRule {
         }
         StringBuilder key = new StringBuilder(exchange.route().name());
         RequestHead head = exchange.head();
-        for (FieldName name : headers) {
+        for (HeaderName name : headers) {
             String value = head.joined(name, ",");
             key.append('\n').append(value == null ? "" : "=" + value);
         }
@@ -183,7 +183,7 @@ final class CacheKeyRule {
     /** Appends the inputs of the route's rules, including changes by earlier filters. */
     private void read(FilterContext exchange, RouteKey route, StringBuilder key) {
         key.append("\n~");
-        for (FieldName name : route.headers()) {
+        for (HeaderName name : route.headers()) {
             String value = exchange.request().header(name);
             key.append('\n').append(value == null ? "" : "=" + value);
         }
@@ -208,11 +208,11 @@ final class CacheKeyRule {
         /** These headers are determined by the consumer. */
         private static final String OF_CONSUMER = "x-consumer-";
 
-        private volatile Set<FieldName> identity = Set.of();
+        private volatile Set<HeaderName> identity = Set.of();
 
         /** Keeps the headers of earlier revisions, whose exchanges may still be running. */
-        synchronized void add(FieldName... fields) {
-            Set<FieldName> all = new LinkedHashSet<>(identity);
+        synchronized void add(HeaderName... fields) {
+            Set<HeaderName> all = new LinkedHashSet<>(identity);
             all.addAll(List.of(fields));
             identity = Set.copyOf(all);
         }
@@ -226,7 +226,7 @@ final class CacheKeyRule {
         boolean isAmong(List<String> vary, boolean byConsumer) {
             for (String name : vary) {
                 boolean told = byConsumer && name.startsWith(OF_CONSUMER);
-                if (!told && (ALWAYS.contains(name) || identity.contains(FieldName.loose(name)))) {
+                if (!told && (ALWAYS.contains(name) || identity.contains(HeaderName.loose(name)))) {
                     return true;
                 }
             }
@@ -235,7 +235,7 @@ final class CacheKeyRule {
 
         /** Whether the backend gets identity data beyond the consumer, such as a claim or auth server headers. */
         boolean hasExtraIdentity(FilterContext exchange) {
-            for (FieldName name : identity) {
+            for (HeaderName name : identity) {
                 if (!name.toString().startsWith(OF_CONSUMER)
                         && exchange.request().header(name) != null) {
                     return true;

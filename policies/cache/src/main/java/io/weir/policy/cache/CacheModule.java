@@ -6,7 +6,7 @@ import io.weir.policy.api.Caches;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
 import io.weir.policy.api.Stage;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class CacheModule implements PolicyModule {
     public void addFilters(Filters filters, Gateway gateway) {
         CacheStores stores = (CacheStores) gateway.caches();
         CachedPaths cached = new CachedPaths(gateway.configuration());
-        FieldName[] identityHeaders = gateway.identityHeaders();
+        HeaderName[] identityHeaders = gateway.identityHeaders();
         filters.perRoute(Stage.CACHE, CachePolicy.class, (policy, route) -> {
             RouteKey key = RouteKey.of(route.name(), route.digest(), route.inputs(), route.changeResponses());
             return new CacheFilter(policy, stores, key, sameResource(route), identityHeaders);

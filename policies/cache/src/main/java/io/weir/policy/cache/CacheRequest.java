@@ -6,7 +6,7 @@ import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.ByteRanges;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.Storability;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.HttpDate;
 import java.util.List;
@@ -35,15 +35,15 @@ record CacheRequest(
         boolean preconditions,
         boolean authorized,
         boolean sharedOnly) {
-    static final FieldName IF_NONE_MATCH = FieldName.of("if-none-match");
-    static final FieldName IF_MODIFIED_SINCE = FieldName.of("if-modified-since");
-    static final FieldName RANGE = FieldName.of("range");
-    static final FieldName IF_RANGE = FieldName.of("if-range");
-    private static final FieldName IF_MATCH = FieldName.of("if-match");
-    private static final FieldName IF_UNMODIFIED_SINCE = FieldName.of("if-unmodified-since");
-    private static final FieldName CACHE_CONTROL = FieldName.of("cache-control");
-    private static final FieldName PRAGMA = FieldName.of("pragma");
-    static final FieldName AUTHORIZATION = FieldName.of("authorization");
+    static final HeaderName IF_NONE_MATCH = HeaderName.of("if-none-match");
+    static final HeaderName IF_MODIFIED_SINCE = HeaderName.of("if-modified-since");
+    static final HeaderName RANGE = HeaderName.of("range");
+    static final HeaderName IF_RANGE = HeaderName.of("if-range");
+    private static final HeaderName IF_MATCH = HeaderName.of("if-match");
+    private static final HeaderName IF_UNMODIFIED_SINCE = HeaderName.of("if-unmodified-since");
+    private static final HeaderName CACHE_CONTROL = HeaderName.of("cache-control");
+    private static final HeaderName PRAGMA = HeaderName.of("pragma");
+    static final HeaderName AUTHORIZATION = HeaderName.of("authorization");
     /** Appended to the discriminator; see {@link #sharedOnly}. */
     private static final String SHARED_ONLY = "\n+";
 
@@ -150,7 +150,7 @@ record CacheRequest(
         return pragma != null && CacheControl.parse(pragma).noCache() ? NO_CACHE : CacheControl.NONE;
     }
 
-    static boolean has(RequestHead head, FieldName name) {
+    static boolean has(RequestHead head, HeaderName name) {
         return head.indexOf(name, 0) >= 0;
     }
 
@@ -178,12 +178,12 @@ record CacheRequest(
         return new PurgeTarget(authority, target, List.of());
     }
 
-    static String text(RequestHead head, FieldName name) {
+    static String text(RequestHead head, HeaderName name) {
         @Nullable String text = head.joined(name, ",");
         return text == null ? "" : text;
     }
 
-    static long date(RequestHead head, FieldName name, long nowSeconds) {
+    static long date(RequestHead head, HeaderName name, long nowSeconds) {
         String text = text(head, name);
         return text.isEmpty() ? HttpDate.NONE : HttpDate.parse(text, nowSeconds);
     }

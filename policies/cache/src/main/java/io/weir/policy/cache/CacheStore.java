@@ -11,7 +11,7 @@ import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.hash.Sha256;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -302,13 +302,13 @@ final class CacheStore {
 
     /** RFC 9111 §4.1: responses for one URL may vary on different headers; the union applies. */
     private Variants variants(String primary, List<String> vary) {
-        List<FieldName> named = vary.stream().map(FieldName::of).toList();
+        List<HeaderName> named = vary.stream().map(HeaderName::of).toList();
         return entries.updateVariants(primary, before -> {
-            List<FieldName> known = before == null ? List.of() : before.names();
+            List<HeaderName> known = before == null ? List.of() : before.names();
             if (before != null && known.containsAll(named)) {
                 return before;
             }
-            Set<FieldName> all = new LinkedHashSet<>(known);
+            Set<HeaderName> all = new LinkedHashSet<>(known);
             all.addAll(named);
             if (all.size() > StoredHead.MAX_VARY) {
                 all.retainAll(named); // Vary keeps changing

@@ -7,7 +7,7 @@ import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.disk.DiskIndex;
 import io.weir.policy.cache.disk.DiskLog;
 import io.weir.policy.cache.disk.PurgeSyncMarker;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -156,7 +156,7 @@ final class DiskContent {
         out.writeUTF(key);
         out.writeLong(variants.generation());
         out.writeInt(variants.names().size());
-        for (FieldName field : variants.names()) {
+        for (HeaderName field : variants.names()) {
             out.writeUTF(field.toString());
         }
         append(key, SIGNPOST, bytes.toByteArray());
@@ -213,9 +213,9 @@ final class DiskContent {
 
     private static Variants variants(DataInputStream in) throws IOException {
         long generation = in.readLong();
-        FieldName[] names = new FieldName[in.readInt()];
+        HeaderName[] names = new HeaderName[in.readInt()];
         for (int i = 0; i < names.length; i++) {
-            names[i] = FieldName.of(in.readUTF());
+            names[i] = HeaderName.of(in.readUTF());
         }
         return new Variants(generation, List.of(names));
     }

@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.PeerBook.CachePeer;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.protocol.hash.Sha256;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.RequestParser;
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** The peer cache protocol: a GET with the client's headers, so that the peer selects the right variant. */
 final class PeerCacheProtocol {
     /** In a request, the access token. In a reply, the status word and the purges that predate the entry. */
-    static final FieldName PEER = FieldName.of("weir-peer");
+    static final HeaderName PEER = HeaderName.of("weir-peer");
 
-    static final FieldName ASK = FieldName.of("weir-peer-ask");
+    static final HeaderName ASK = HeaderName.of("weir-peer-ask");
 
     /** The requester must fetch the response, and the owner will pull it. */
     static final String FILL = "fill";

@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.config.parse.RequestInputs;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.util.List;
 
 /**
@@ -12,14 +12,14 @@ import java.util.List;
  * @param query the parameters that the rules read
  * @param changed whether responses are transformed
  */
-public record RouteKey(String route, List<FieldName> headers, List<String> query, boolean changed) {
+public record RouteKey(String route, List<HeaderName> headers, List<String> query, boolean changed) {
     private static final char DIGEST = '~';
 
     /** @param digest of the rules; empty: there are none */
     public static RouteKey of(String name, String digest, RequestInputs inputs, boolean changed) {
         return new RouteKey(
                 digest.isEmpty() ? name : name + DIGEST + digest,
-                inputs.headers().stream().sorted().map(FieldName::of).toList(),
+                inputs.headers().stream().sorted().map(HeaderName::of).toList(),
                 inputs.query().stream().sorted().toList(),
                 changed);
     }

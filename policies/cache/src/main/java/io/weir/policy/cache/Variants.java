@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.cache.decide.Selecting;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,14 +18,14 @@ final class Variants implements CacheValue {
     private static final int MAX_COUNTED = 1024;
 
     private final long generation;
-    private final List<FieldName> names;
+    private final List<HeaderName> names;
     private final Map<Long, Latest> latest = new HashMap<>();
 
     /**
      * @param generation hides the responses of earlier generations
      * @param names in a fixed order
      */
-    Variants(long generation, List<FieldName> names) {
+    Variants(long generation, List<HeaderName> names) {
         this.generation = generation;
         this.names = List.copyOf(names);
     }
@@ -34,7 +34,7 @@ final class Variants implements CacheValue {
         return generation;
     }
 
-    List<FieldName> names() {
+    List<HeaderName> names() {
         return names;
     }
 
@@ -79,9 +79,9 @@ final class Variants implements CacheValue {
     }
 
     /** The request's normalized values of these headers. */
-    static String values(List<FieldName> names, RequestHead head) {
+    static String values(List<HeaderName> names, RequestHead head) {
         StringBuilder values = new StringBuilder();
-        for (FieldName name : names) {
+        for (HeaderName name : names) {
             values.append('\n').append(Selecting.normal(name.toString(), head.joined(name, ", ")));
         }
         return values.toString();

@@ -13,7 +13,7 @@ import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.testkit.Await;
 import io.weir.policy.cache.disk.DiskLog;
 import io.weir.policy.cache.disk.PurgeSyncMarker;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -123,7 +123,7 @@ final class DiskTierTest {
         for (int i = 0; i < 20; i++) {
             put(memory, disk, i, i * 1_000, "red");
         }
-        disk.write("phost/varies", new Variants(77, List.of(FieldName.of("accept"))));
+        disk.write("phost/varies", new Variants(77, List.of(HeaderName.of("accept"))));
         disk.drop(key(3));
         DiskTier next = again(disk);
         memory.clear();

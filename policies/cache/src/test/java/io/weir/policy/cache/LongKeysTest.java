@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
 import io.weir.policy.api.testkit.Await;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,7 +28,7 @@ final class LongKeysTest {
 
     static Stream<Arguments> notes() {
         CacheStore store = store();
-        Variants variants = new Variants(1, List.of(FieldName.of("x")));
+        Variants variants = new Variants(1, List.of(HeaderName.of("x")));
         return Stream.of(
                 Arguments.of("not fit for the store", (Consumer<String>) store::pass, store),
                 Arguments.of("changed by an unsafe method", (Consumer<String>) store::invalidate, store),
@@ -55,7 +55,7 @@ final class LongKeysTest {
 
     @Test
     void theOldestOfTooManyVariantsMakesRoom() {
-        Variants variants = new Variants(1, List.of(FieldName.of("x")));
+        Variants variants = new Variants(1, List.of(HeaderName.of("x")));
         for (int i = 0; i < Variants.MAX; i++) {
             assertThat(variants.admit("", "k" + i)).isEmpty();
         }

@@ -16,7 +16,7 @@ import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.policy.cache.CacheStores.CachePeers;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -382,7 +382,7 @@ final class PeerSimulationTest {
         public void identify(Identity identity) {}
 
         @Override
-        public void removeClientHeader(FieldName name) {}
+        public void removeClientHeader(HeaderName name) {}
 
         @Override
         public void removeQueryParameter(String name) {}

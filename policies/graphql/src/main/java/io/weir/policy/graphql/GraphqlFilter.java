@@ -17,7 +17,7 @@ import io.weir.policy.graphql.QueryChecker.QueryCache;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -40,8 +40,8 @@ public final class GraphqlFilter implements Filter {
     /** Larger bodies are processed on a worker, to keep the event loop free. */
     private static final int SMALL = 16 * 1024;
 
-    private static final FieldName CODING = FieldName.of("content-encoding");
-    private static final FieldName TYPE = FieldName.of("content-type");
+    private static final HeaderName CODING = HeaderName.of("content-encoding");
+    private static final HeaderName TYPE = HeaderName.of("content-type");
 
     private final GraphqlPolicy policy;
     private final JsonLimits json;

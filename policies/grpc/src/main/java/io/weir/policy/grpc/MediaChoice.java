@@ -1,14 +1,14 @@
 package io.weir.policy.grpc;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.AcceptField;
 import io.weir.protocol.http.value.MediaType;
 
 /** Reads the media type headers that matter for gRPC calls. Allocates. */
 final class MediaChoice {
-    static final FieldName CONTENT_TYPE = FieldName.of("content-type");
-    static final FieldName ACCEPT = FieldName.of("accept");
+    static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+    static final HeaderName ACCEPT = HeaderName.of("accept");
 
     private static final String GRPC = "application/grpc";
 

@@ -21,7 +21,7 @@ import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.BindingTable.Lookup;
 import io.weir.policy.grpc.decide.BindingTable.Missed;
 import io.weir.protocol.grpc.GrpcFrames;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -38,16 +38,16 @@ public final class TranscodeFilter implements Filter {
     private static final int MAX_DESCRIPTORS = 16 * 1024 * 1024;
 
     private static final byte[] CALL_LINES = Octets.ascii("Content-Type: application/grpc\r\n");
-    private static final FieldName[] CLIENTS_OWN = {
+    private static final HeaderName[] CLIENTS_OWN = {
         MediaChoice.CONTENT_TYPE,
         MediaChoice.ACCEPT,
-        FieldName.of("accept-encoding"),
-        FieldName.of("content-encoding"),
-        FieldName.of("content-digest"),
-        FieldName.of("content-md5"),
-        FieldName.of("digest"),
-        FieldName.of("grpc-encoding"),
-        FieldName.of("grpc-accept-encoding"),
+        HeaderName.of("accept-encoding"),
+        HeaderName.of("content-encoding"),
+        HeaderName.of("content-digest"),
+        HeaderName.of("content-md5"),
+        HeaderName.of("digest"),
+        HeaderName.of("grpc-encoding"),
+        HeaderName.of("grpc-accept-encoding"),
     };
 
     private final Transcoder transcoder;
@@ -171,7 +171,7 @@ public final class TranscodeFilter implements Filter {
         if (frame == null) {
             return deny(exchange, refused == null ? GrpcProblems.BAD_MESSAGE : refused);
         }
-        for (FieldName name : CLIENTS_OWN) {
+        for (HeaderName name : CLIENTS_OWN) {
             exchange.request().removeClientHeader(name);
         }
         exchange.request().addLines(CALL_LINES);

@@ -6,7 +6,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.grpc.GrpcWebForm;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The first stage of {@code grpc-web}: detects gRPC-Web calls, so that all later responses use that format. */
 public final class WebCallFilter implements Filter {
-    private static final FieldName[] CLIENTS_OWN = {
-        MediaChoice.CONTENT_TYPE, MediaChoice.ACCEPT, FieldName.of("accept-encoding"), FieldName.of("x-grpc-web"),
+    private static final HeaderName[] CLIENTS_OWN = {
+        MediaChoice.CONTENT_TYPE, MediaChoice.ACCEPT, HeaderName.of("accept-encoding"), HeaderName.of("x-grpc-web"),
     };
 
     @Override
@@ -33,7 +33,7 @@ public final class WebCallFilter implements Filter {
             exchange.deny(problem);
             return Outcome.ANSWERED;
         }
-        for (FieldName name : CLIENTS_OWN) {
+        for (HeaderName name : CLIENTS_OWN) {
             exchange.request().removeClientHeader(name);
         }
         exchange.request().addLines(("Content-Type: " + type.grpc() + "\r\n").getBytes(StandardCharsets.US_ASCII));

@@ -6,17 +6,17 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestTranslation;
 import io.weir.policy.api.support.HeapRoom;
 import io.weir.policy.transform.format.BodyFault;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 
 /** Runs request body conversions: small ones on the loop, the rest on workers with bounded concurrency. */
 final class RequestBodyConverter {
-    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
-    private static final FieldName[] OF_THE_BYTES = {
-        FieldName.of("content-digest"),
-        FieldName.of("content-md5"),
-        FieldName.of("repr-digest"),
-        FieldName.of("digest"),
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+    private static final HeaderName[] OF_THE_BYTES = {
+        HeaderName.of("content-digest"),
+        HeaderName.of("content-md5"),
+        HeaderName.of("repr-digest"),
+        HeaderName.of("digest"),
     };
 
     private final int mostBytes;
@@ -94,7 +94,7 @@ final class RequestBodyConverter {
 
     private static void describe(FilterContext exchange, String contentType) {
         exchange.request().setHeader(CONTENT_TYPE, contentType);
-        for (FieldName field : OF_THE_BYTES) {
+        for (HeaderName field : OF_THE_BYTES) {
             exchange.request().removeClientHeader(field);
         }
     }

@@ -17,7 +17,7 @@ import io.weir.policy.transform.Transform.SoapVersion;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.policy.transform.format.JsonCodec;
 import io.weir.policy.transform.format.SoapMessage;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.value.MediaType;
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates one operation between SOAP and JSON. Thread-safe. */
 final class SoapFilter implements Filter {
-    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
-    private static final FieldName ACCEPT = FieldName.of("accept");
-    private static final FieldName ACTION = FieldName.of("soapaction");
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+    private static final HeaderName ACCEPT = HeaderName.of("accept");
+    private static final HeaderName ACTION = HeaderName.of("soapaction");
     private static final Problem POST_ALONE = Problem.of(405, "method-not-allowed", "Method not allowed");
 
     private final Soap soap;
@@ -63,7 +63,7 @@ final class SoapFilter implements Filter {
         if (!(empty && !soapClients) && (type == null || !takes(type))) {
             return refuse(exchange, TransformProblems.WRONG_TYPE);
         }
-        String coding = exchange.request().header(FieldName.of("content-encoding"));
+        String coding = exchange.request().header(HeaderName.of("content-encoding"));
         if (coding != null && !coding.equalsIgnoreCase("identity")) {
             return refuse(exchange, TransformProblems.ENCODED);
         }

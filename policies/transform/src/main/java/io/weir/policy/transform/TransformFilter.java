@@ -17,7 +17,7 @@ import io.weir.policy.transform.format.NdjsonCodec;
 import io.weir.policy.transform.format.ProblemXmlCodec;
 import io.weir.policy.transform.format.XmlCodec;
 import io.weir.policy.transform.format.YamlCodec;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.value.AcceptField;
@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * is parsed once and serialized once. Thread-safe.
  */
 public final class TransformFilter implements Filter {
-    private static final FieldName CONTENT_TYPE = FieldName.of("content-type");
-    private static final FieldName ACCEPT = FieldName.of("accept");
-    private static final FieldName CONTENT_ENCODING = FieldName.of("content-encoding");
-    private static final FieldName[] RANGES = {FieldName.of("range"), FieldName.of("if-range")};
+    private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
+    private static final HeaderName ACCEPT = HeaderName.of("accept");
+    private static final HeaderName CONTENT_ENCODING = HeaderName.of("content-encoding");
+    private static final HeaderName[] RANGES = {HeaderName.of("range"), HeaderName.of("if-range")};
 
     private final Formats formats;
     private final Transform.@Nullable Request request;
@@ -89,7 +89,7 @@ public final class TransformFilter implements Filter {
                     "Available media types: " + String.join(", ", offer == null ? List.of() : offer.offer()));
         }
         if (plan.converts()) {
-            for (FieldName range : RANGES) {
+            for (HeaderName range : RANGES) {
                 exchange.request().removeClientHeader(range);
             }
         }

@@ -5,7 +5,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.validate.BodyCheckRunner.BodyCheck;
 import io.weir.policy.validate.ContentReader.BodyContent;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.Problem.Fault;
 import io.weir.protocol.http.RequestHead;
@@ -138,7 +138,7 @@ final class OpenApiFilter implements Filter {
         }
 
         private List<String> fields(OpenApiParameter parameter) {
-            FieldName name = FieldName.of(parameter.name());
+            HeaderName name = HeaderName.of(parameter.name());
             List<String> values = new ArrayList<>();
             for (int i = head.indexOf(name, 0); i >= 0; i = head.indexOf(name, i + 1)) {
                 String value = head.text(head.valueStart(i), head.valueEnd(i));

@@ -5,8 +5,8 @@ import io.weir.config.model.Template.Variable;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldName;
 import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -30,7 +30,7 @@ public final class CompiledTemplate {
     private final String[] literals;
 
     private final VariableResolver[] sources;
-    private final FieldName[] fields;
+    private final HeaderName[] fields;
     private final boolean ofAnswer;
 
     private CompiledTemplate(List<Template.Part> list, EncodingContext landing) {
@@ -38,7 +38,7 @@ public final class CompiledTemplate {
         parts = list.toArray(Template.Part[]::new);
         literals = new String[parts.length];
         sources = new VariableResolver[parts.length];
-        fields = new FieldName[parts.length];
+        fields = new HeaderName[parts.length];
         boolean answers = false;
         for (int i = 0; i < parts.length; i++) {
             literals[i] = parts[i] instanceof Template.Text text ? landing.literal(text.text()) : "";
@@ -46,7 +46,7 @@ public final class CompiledTemplate {
             boolean later = variable != null && variable.kind().requiresResponse();
             answers |= later;
             sources[i] = variable == null || later ? OF_ANSWER : VariableResolver.of(variable);
-            fields[i] = FieldName.of(variable == null ? "" : variable.name());
+            fields[i] = HeaderName.of(variable == null ? "" : variable.name());
         }
         ofAnswer = answers;
     }
@@ -159,7 +159,7 @@ public final class CompiledTemplate {
     }
 
     /** Repeated headers are comma-joined. */
-    private static @Nullable String field(ParsedResponse answer, FieldName name) {
+    private static @Nullable String field(ParsedResponse answer, HeaderName name) {
         FieldTable fields = answer.headers();
         String found = null;
         for (int field = 0; field < fields.count(); field++) {
@@ -285,7 +285,7 @@ public final class CompiledTemplate {
         }
 
         private static VariableResolver field(String name) {
-            FieldName field = FieldName.of(name);
+            HeaderName field = HeaderName.of(name);
             return exchange -> exchange.request().header(field);
         }
 

@@ -1,12 +1,12 @@
 package io.weir.policy.api.support;
 
 import io.weir.policy.api.FilterContext;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code Content-Encoding} of a request, after the filters so far. */
 public final class ContentEncoding {
-    public static final FieldName HEADER = FieldName.of("content-encoding");
+    public static final HeaderName HEADER = HeaderName.of("content-encoding");
 
     private ContentEncoding() {}
 

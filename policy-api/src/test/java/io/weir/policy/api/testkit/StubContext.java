@@ -18,7 +18,7 @@ import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -142,12 +142,12 @@ public interface StubContext
     }
 
     @Override
-    default @Nullable String header(FieldName name) {
+    default @Nullable String header(HeaderName name) {
         return head().header(name);
     }
 
     @Override
-    default void setHeader(FieldName name, String value) {
+    default void setHeader(HeaderName name, String value) {
         throw new UnsupportedOperationException();
     }
 
@@ -157,12 +157,12 @@ public interface StubContext
     }
 
     @Override
-    default void removeHeader(FieldName name) {
+    default void removeHeader(HeaderName name) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    default void removeClientHeader(FieldName name) {
+    default void removeClientHeader(HeaderName name) {
         throw new UnsupportedOperationException();
     }
 

@@ -1,6 +1,6 @@
 package io.weir.protocol.http.value;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the request's {@code Cookie} headers (RFC 6265 §5.4). */
 public final class Cookies {
-    private static final FieldName COOKIE = FieldName.of("cookie");
+    private static final HeaderName COOKIE = HeaderName.of("cookie");
 
     private Cookies() {}
 

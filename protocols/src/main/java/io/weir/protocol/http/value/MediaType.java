@@ -1,6 +1,6 @@
 package io.weir.protocol.http.value;
 
-import io.weir.protocol.http.FieldName;
+import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param charset lower case, or empty
  */
 public record MediaType(String essence, String charset) {
-    private static final FieldName FIELD = FieldName.of("content-type");
+    private static final HeaderName FIELD = HeaderName.of("content-type");
 
     /** Null if the header is absent, repeated or malformed. */
     public static @Nullable MediaType of(RequestHead head) {

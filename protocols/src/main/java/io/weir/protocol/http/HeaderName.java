@@ -4,25 +4,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** A header name, stored as lower-case bytes for allocation-free comparison. Immutable. */
-public final class FieldName {
+public final class HeaderName {
     private final String text;
     private final byte[] lower;
     private final boolean loose;
 
-    private FieldName(String text, boolean loose) {
+    private HeaderName(String text, boolean loose) {
         this.text = text;
         this.loose = loose;
         this.lower = text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Accepts any case, since header names are case-insensitive (RFC 9110 §5.1). */
-    public static FieldName of(String name) {
-        return new FieldName(name.toLowerCase(Locale.ROOT), false);
+    public static HeaderName of(String name) {
+        return new HeaderName(name.toLowerCase(Locale.ROOT), false);
     }
 
     /** Also matches {@code _} for {@code -}, which CGI-style backends treat as equal. */
-    public static FieldName loose(String name) {
-        return new FieldName(name.toLowerCase(Locale.ROOT), true);
+    public static HeaderName loose(String name) {
+        return new HeaderName(name.toLowerCase(Locale.ROOT), true);
     }
 
     /** Whether {@code buffer[start, end)} equals this name, ignoring case. */
@@ -53,7 +53,7 @@ public final class FieldName {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof FieldName that && that.text.equals(text) && that.loose == loose;
+        return other instanceof HeaderName that && that.text.equals(text) && that.loose == loose;
     }
 
     @Override
