@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 public final class ParsedRequest implements RequestHead {
     private static final byte[] NO_ADDRESS = new byte[4];
 
-    final FieldTable headers = new FieldTable();
+    final HeaderTable headers = new HeaderTable();
     byte[] buffer;
     Method method = Method.OTHER;
     int methodEnd;
@@ -67,7 +67,7 @@ public final class ParsedRequest implements RequestHead {
         clientAddress = address;
     }
 
-    public FieldTable headers() {
+    public HeaderTable headers() {
         return headers;
     }
 

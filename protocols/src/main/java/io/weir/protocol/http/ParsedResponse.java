@@ -16,7 +16,7 @@ public final class ParsedResponse {
     private static final byte[] VERSION = Octets.ascii("HTTP/1.");
     private static final int REASON = 13;
 
-    private final FieldTable headers = new FieldTable();
+    private final HeaderTable headers = new HeaderTable();
     private byte[] buffer = new byte[0];
     private int status;
     private int reasonStart;
@@ -94,7 +94,7 @@ public final class ParsedResponse {
         return buffer;
     }
 
-    public FieldTable headers() {
+    public HeaderTable headers() {
         return headers;
     }
 

@@ -244,7 +244,7 @@ public final class RequestParser {
     }
 
     private @Nullable HeadFault complete() {
-        FieldTable fields = head.headers;
+        HeaderTable fields = head.headers;
         if (fields.chunked() && head.http10) {
             return HeadFault.BAD_CODING; // HTTP/1.0 has no transfer codings
         }

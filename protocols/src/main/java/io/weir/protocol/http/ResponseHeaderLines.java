@@ -19,7 +19,7 @@ public final class ResponseHeaderLines {
 
     /** All headers in order. Hop-by-hop headers are dropped later, by the connection's writer. */
     public static ResponseHeaderLines of(ParsedResponse head) {
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         byte[] buffer = head.buffer();
         List<Line> lines = new ArrayList<>(fields.count() + 2);
         for (int field = 0; field < fields.count(); field++) {

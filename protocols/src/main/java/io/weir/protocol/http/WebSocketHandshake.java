@@ -46,14 +46,14 @@ public final class WebSocketHandshake {
 
     /** Whether the client requests a WebSocket upgrade. HTTP/1.0 cannot (RFC 9110 §7.8). */
     public static boolean isRequested(ParsedRequest request) {
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         return fields.upgrade() >= 0
                 && fields.requestsUpgrade()
                 && !request.http10()
                 && namesWebSocket(request.buffer(), fields);
     }
 
-    private static boolean namesWebSocket(byte[] buffer, FieldTable fields) {
+    private static boolean namesWebSocket(byte[] buffer, HeaderTable fields) {
         for (int field = 0; field < fields.count(); field++) {
             if (fields.known(field) == KnownField.UPGRADE
                     && lists(buffer, fields.valueStart(field), fields.valueEnd(field))) {
@@ -80,7 +80,7 @@ public final class WebSocketHandshake {
 
     /** Checks RFC 6455 §4.2.1; null if valid. */
     public static @Nullable Fault fault(ParsedRequest request) {
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         if (request.method() != Method.GET) {
             return Fault.METHOD;
         }
@@ -95,7 +95,7 @@ public final class WebSocketHandshake {
         return key < 0 || !isKey(request.buffer(), fields.valueStart(key), fields.valueEnd(key)) ? Fault.KEY : null;
     }
 
-    private static int only(byte[] buffer, FieldTable fields, byte[] name) {
+    private static int only(byte[] buffer, HeaderTable fields, byte[] name) {
         int found = MISSING;
         for (int field = 0; field < fields.count(); field++) {
             if (Octets.equalsIgnoreCase(buffer, fields.nameStart(field), fields.nameEnd(field), name)) {
@@ -119,7 +119,7 @@ public final class WebSocketHandshake {
 
     /** Whether the backend's 101 matches this request and has no body (RFC 6455 §4.1). */
     public static boolean isAccepted(ParsedRequest request, ParsedResponse answer) {
-        FieldTable fields = answer.headers();
+        HeaderTable fields = answer.headers();
         int key = only(request.buffer(), request.headers(), KEY);
         int accept = only(answer.buffer(), fields, ACCEPT);
         if (key < 0

@@ -2,8 +2,8 @@ package io.weir.node.dataplane.body;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,18 +33,18 @@ public final class BodyReader {
      * @param refused headers removed from the head, which make the body malformed if they appear as trailers; may
      *     change until the trailers arrive
      */
-    public void beginRequest(FieldTable fields, List<HeaderName> refused) {
+    public void beginRequest(HeaderTable fields, List<HeaderName> refused) {
         Framing requests =
                 fields.chunked() ? Framing.CHUNKED : fields.contentLength() > 0 ? Framing.LENGTH : Framing.NONE;
         begin(requests, fields, refused);
     }
 
     /** Starts a response body; {@code bodiless} for 204, 304 and responses to HEAD. */
-    public void beginResponse(FieldTable fields, boolean bodiless) {
+    public void beginResponse(HeaderTable fields, boolean bodiless) {
         begin(bodiless ? Framing.NONE : responseFraming(fields), fields, List.of());
     }
 
-    private static Framing responseFraming(FieldTable fields) {
+    private static Framing responseFraming(HeaderTable fields) {
         if (fields.chunked()) {
             return Framing.CHUNKED;
         }
@@ -86,7 +86,7 @@ public final class BodyReader {
         chunks.keepTrailers();
     }
 
-    private void begin(Framing newFraming, FieldTable fields, List<HeaderName> refused) {
+    private void begin(Framing newFraming, HeaderTable fields, List<HeaderName> refused) {
         framing = newFraming;
         left = newFraming == Framing.LENGTH ? fields.contentLength() : 0;
         data = 0;

@@ -6,8 +6,8 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +118,7 @@ final class AbsentClient extends Timed implements ClientStream {
     }
 
     @Override
-    public void beginBody(BodyReader body, FieldTable fields, List<HeaderName> refused) {
+    public void beginBody(BodyReader body, HeaderTable fields, List<HeaderName> refused) {
         body.beginRequest(fields, refused);
     }
 

@@ -5,7 +5,7 @@ import io.weir.node.dataplane.exchange.ListenerGate.Trust;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
 import io.weir.policy.api.RouteMatch;
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
@@ -33,7 +33,7 @@ final class Acceptance {
 
     /** Null if the request is acceptable. */
     static @Nullable Problem problem(ParsedRequest request, ListenerGate.Terms terms, @Nullable TlsConnection tls) {
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         int expectation = fields.expectation();
         if (expectation >= 0 && !request.http10() && !fields.valueIs(expectation, EXPECTED)) {
             return Problems.BAD_EXPECTATION;
@@ -95,7 +95,7 @@ final class Acceptance {
 
         /** The client address, or null if the headers contain none. */
         static byte @Nullable [] client(ParsedRequest request, Trust trust) {
-            FieldTable fields = request.headers();
+            HeaderTable fields = request.headers();
             byte[] best = null;
             for (int field = fields.count() - 1; field >= 0; field--) {
                 if (fields.known(field) != KnownField.X_FORWARDED_FOR) {
@@ -119,7 +119,7 @@ final class Acceptance {
 
         /** Whether the client reached the first proxy over TLS. */
         static boolean saysHttps(ParsedRequest request) {
-            FieldTable fields = request.headers();
+            HeaderTable fields = request.headers();
             for (int field = 0; field < fields.count(); field++) {
                 if (fields.known(field) == KnownField.X_FORWARDED_PROTO) {
                     return fields.valueIs(field, HTTPS);

@@ -3,8 +3,8 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.decide.route.Relocation;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
@@ -47,7 +47,7 @@ public final class AnswerWriter {
     public static void write(HeadBytes out, ParsedResponse head, boolean chunked, Exchange exchange) {
         RouteSheet sheet = exchange.sheet;
         byte[] buffer = head.buffer();
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         out.clear().add(VERSION).number(head.status()).add(' ');
         reason(out, head);
         int count = fields.count();
@@ -92,7 +92,7 @@ public final class AnswerWriter {
     /** Forwards an interim head without its hop-by-hop headers. */
     public static void writeInterim(HeadBytes out, ParsedResponse head) {
         byte[] buffer = head.buffer();
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         out.clear().add(VERSION).number(head.status()).add(' ');
         reason(out, head);
         for (int field = 0; field < fields.count(); field++) {
@@ -163,7 +163,7 @@ public final class AnswerWriter {
 
         /** Whether the response is a stream of server-sent events, ignoring media type parameters. */
         static boolean is(ParsedResponse head) {
-            FieldTable fields = head.headers();
+            HeaderTable fields = head.headers();
             byte[] buffer = head.buffer();
             for (int field = 0; field < fields.count(); field++) {
                 if (Octets.equalsIgnoreCase(buffer, fields.nameStart(field), fields.nameEnd(field), CONTENT_TYPE)) {
@@ -245,7 +245,7 @@ public final class AnswerWriter {
         static ParsedResponse of(ParsedResponse head, Relocation relocation, RequestHead request, String endpoint) {
             ParsedResponse relocated = head;
             for (int field = head.headers().count() - 1; field >= 0; field--) {
-                FieldTable fields = relocated.headers();
+                HeaderTable fields = relocated.headers();
                 byte[] buffer = relocated.buffer();
                 int nameStart = fields.nameStart(field);
                 int nameEnd = fields.nameEnd(field);

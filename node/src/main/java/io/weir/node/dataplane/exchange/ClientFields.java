@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBytes;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -47,7 +47,7 @@ final class ClientFields {
      * @param withheld bits of the headers to omit
      */
     static void write(HeadBytes out, ParsedRequest request, Peer peer, RequestId id, int withheld) {
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         boolean proto = (withheld & PROTO) != 0;
         boolean host = (withheld & HOST) != 0 || request.authorityEnd() == request.authorityStart();
         if ((withheld & CHAIN) == 0) {
@@ -72,7 +72,7 @@ final class ClientFields {
     }
 
     private static void chain(HeadBytes out, ParsedRequest request, Peer peer) {
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         out.add(FORWARDED_FOR);
         for (int field = 0; peer.trusted() && field < fields.count(); field++) {
             if (fields.known(field) == KnownField.X_FORWARDED_FOR) {

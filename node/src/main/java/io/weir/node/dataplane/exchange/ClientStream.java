@@ -5,8 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public interface ClientStream {
     void setDeadline(long nanos);
 
     /** Prepares to read the body after the head. For {@code refused} see {@link BodyReader#beginRequest}. */
-    void beginBody(BodyReader body, FieldTable fields, List<HeaderName> refused);
+    void beginBody(BodyReader body, HeaderTable fields, List<HeaderName> refused);
 
     /** Redelivers buffered body bytes to the exchange. */
     void resume();

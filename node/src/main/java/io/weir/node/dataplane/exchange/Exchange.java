@@ -33,7 +33,7 @@ import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcCode;
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
@@ -236,7 +236,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         snapshot = loop.snapshots().current();
         requestId.take(request, loop);
         Acceptance.identifyClient(request, client().peer(), terms);
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
         keeps = request.keepsConnection();
         if (loop.snapshots().freshness().isStale(record.startNanos)) {
@@ -281,7 +281,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         tellClientCertificate();
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
         problem = problem == null ? Acceptance.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();

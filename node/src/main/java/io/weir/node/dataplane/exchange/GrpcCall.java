@@ -7,8 +7,8 @@ import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.grpc.GrpcTimeout;
 import io.weir.protocol.grpc.GrpcWebForm;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -119,7 +119,7 @@ final class GrpcCall {
     }
 
     /** Whether {@link #writeTimeout} rewrites this header. */
-    boolean rewrites(byte[] buffer, FieldTable fields, int field) {
+    boolean rewrites(byte[] buffer, HeaderTable fields, int field) {
         return timed && TIMEOUT.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
     }
 
@@ -139,7 +139,7 @@ final class GrpcCall {
         }
         code = null; // this and the next may be from an earlier attempt
         answering = false;
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             byte[] buffer = head.buffer();
             if (TYPE.matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
@@ -153,7 +153,7 @@ final class GrpcCall {
 
     /** The retry pushback in milliseconds; -1 forbids a retry, 0 if absent. */
     static long pushbackMillis(ParsedResponse head) {
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (PUSHBACK.matches(head.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
                 return number(head.buffer(), fields.valueStart(field), fields.valueEnd(field));

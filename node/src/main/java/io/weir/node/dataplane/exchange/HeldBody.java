@@ -9,8 +9,8 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestTranslation;
 import io.weir.policy.api.support.HeapRoom;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Problem;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class HeldBody implements RequestBody {
         if (replacement != null) {
             return replacement.length;
         }
-        FieldTable headers = exchange.request.headers();
+        HeaderTable headers = exchange.request.headers();
         BodyReader reader = exchange.bodyReader();
         boolean framed =
                 headers.contentLength() < 0 && reader.framing() == BodyReader.Framing.FRAMES && !reader.ended();

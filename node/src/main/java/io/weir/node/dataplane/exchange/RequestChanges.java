@@ -5,8 +5,8 @@ import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.Problem;
@@ -104,7 +104,7 @@ final class RequestChanges implements UpstreamRequest {
     /** The client's header value, if it is forwarded. Values are joined by commas, cookies by semicolons. */
     private @Nullable String clientHeader(HeaderName name) {
         ParsedRequest request = exchange.request;
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         boolean cookies = CookieLines.COOKIE.equals(name);
         String found = null;
         for (int field = request.indexOf(name, 0); field >= 0; field = request.indexOf(name, field + 1)) {

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.policy.api.RequestIdHeader;
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.ParsedRequest;
 
@@ -23,7 +23,7 @@ final class RequestId {
     /** Takes the id from the header that a policy configures. */
     void take(ParsedRequest request, Loop loop, RequestIdHeader from, boolean trust) {
         header = from;
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         for (int field = 0; trust && field < fields.count(); field++) {
             if (from.name().matches(request.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
                 if (keep(request.buffer(), fields.valueStart(field), fields.valueEnd(field))) {
@@ -37,7 +37,7 @@ final class RequestId {
 
     void take(ParsedRequest request, Loop loop) {
         header = RequestIdHeader.DEFAULT;
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (fields.known(field) == KnownField.X_REQUEST_ID) {
                 if (keep(request.buffer(), fields.valueStart(field), fields.valueEnd(field))) {
@@ -97,7 +97,7 @@ final class RequestId {
     }
 
     /** Whether this is the custom id header. {@link KnownField} covers {@code X-Request-Id}. */
-    boolean isIn(byte[] buffer, FieldTable fields, int field) {
+    boolean isIn(byte[] buffer, HeaderTable fields, int field) {
         return header != RequestIdHeader.DEFAULT
                 && header.name().matches(buffer, fields.nameStart(field), fields.nameEnd(field));
     }

@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBytes;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -73,7 +73,7 @@ final class RequestWriter {
     }
 
     private static boolean asksForTrailers(ParsedRequest request) {
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (fields.known(field) == KnownField.TE && fields.valueIs(field, TRAILERS)) {
                 return true;
@@ -160,7 +160,7 @@ final class RequestWriter {
             RequestChanges changes,
             GrpcCall call,
             boolean trusted) {
-        FieldTable fields = request.headers();
+        HeaderTable fields = request.headers();
         byte[] buffer = request.buffer();
         int count = fields.count();
         int run = fields.lineStart(0);
@@ -179,7 +179,7 @@ final class RequestWriter {
         out.add(buffer, run, fields.end());
     }
 
-    private static boolean isKept(FieldTable fields, int field, boolean trusted) {
+    private static boolean isKept(HeaderTable fields, int field, boolean trusted) {
         int known = fields.known(field);
         return switch (known) {
             case KnownField.OTHER, KnownField.CONTENT_LENGTH, KnownField.DATE -> true;
@@ -204,7 +204,7 @@ final class RequestWriter {
         };
     }
 
-    static boolean isDropped(byte[] buffer, FieldTable fields, int field, List<HeaderName> dropped) {
+    static boolean isDropped(byte[] buffer, HeaderTable fields, int field, List<HeaderName> dropped) {
         for (int i = 0; i < dropped.size(); i++) {
             if (dropped.get(i).matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 return true;
@@ -229,7 +229,7 @@ final class RequestWriter {
             text(out, " HTTP/1.1\r\nHost: ");
             out.write(buffer, request.authorityStart(), request.authorityEnd() - request.authorityStart());
             text(out, "\r\n");
-            FieldTable fields = request.headers();
+            HeaderTable fields = request.headers();
             for (int field = 0; field < fields.count(); field++) {
                 int known = fields.known(field);
                 if (known != KnownField.HOST && !KnownField.isHopByHop(known) && !fields.isNamedByConnection(field)) {
@@ -255,7 +255,7 @@ final class RequestWriter {
         private CookieLines() {}
 
         /** Whether this is a {@code Cookie} header that {@link #write} rewrites and so must not be copied. */
-        static boolean edits(byte[] buffer, FieldTable fields, int field, RequestChanges changes) {
+        static boolean edits(byte[] buffer, HeaderTable fields, int field, RequestChanges changes) {
             return !changes.droppedCookies.isEmpty()
                     && COOKIE.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
         }
@@ -264,7 +264,7 @@ final class RequestWriter {
             if (changes.droppedCookies.isEmpty()) {
                 return;
             }
-            FieldTable fields = request.headers();
+            HeaderTable fields = request.headers();
             byte[] buffer = request.buffer();
             for (int field = 0; field < fields.count(); field++) {
                 if (edits(buffer, fields, field, changes)

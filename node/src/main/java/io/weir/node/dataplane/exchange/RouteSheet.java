@@ -5,8 +5,8 @@ import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.decide.route.Relocation;
 import io.weir.node.state.RoutePlan;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Octets;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -112,11 +112,11 @@ final class RouteSheet {
         return requestRemoved;
     }
 
-    boolean removesFromRequest(byte[] buffer, FieldTable fields, int field) {
+    boolean removesFromRequest(byte[] buffer, HeaderTable fields, int field) {
         return removes(requestRemoved, buffer, fields, field);
     }
 
-    boolean removesFromResponse(byte[] buffer, FieldTable fields, int field) {
+    boolean removesFromResponse(byte[] buffer, HeaderTable fields, int field) {
         return removes(responseRemoved, buffer, fields, field);
     }
 
@@ -126,7 +126,7 @@ final class RouteSheet {
      * @param fields null if it has no headers
      * @param extra other lines being added
      */
-    void addMissing(HeadBytes out, byte[] buffer, @Nullable FieldTable fields, byte[] extra, int extraLength) {
+    void addMissing(HeadBytes out, byte[] buffer, @Nullable HeaderTable fields, byte[] extra, int extraLength) {
         VaryLine line = vary;
         if (line != null && (fields == null || !line.isSaid(buffer, fields)) && !line.isSaid(extra, extraLength)) {
             line.write(out);
@@ -138,7 +138,7 @@ final class RouteSheet {
         }
     }
 
-    private static boolean has(byte[] buffer, FieldTable fields, HeaderName name) {
+    private static boolean has(byte[] buffer, HeaderTable fields, HeaderName name) {
         for (int field = 0; field < fields.count(); field++) {
             if (name.matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 return true;
@@ -147,7 +147,7 @@ final class RouteSheet {
         return false;
     }
 
-    private static boolean removes(HeaderName[] names, byte[] buffer, FieldTable fields, int field) {
+    private static boolean removes(HeaderName[] names, byte[] buffer, HeaderTable fields, int field) {
         for (HeaderName name : names) {
             if (name.matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
                 return true;
@@ -175,7 +175,7 @@ final class RouteSheet {
         }
 
         /** Whether the head already has this value or {@code Vary: *}. */
-        boolean isSaid(byte[] buffer, FieldTable fields) {
+        boolean isSaid(byte[] buffer, HeaderTable fields) {
             for (int field = 0; field < fields.count(); field++) {
                 if (VARY.matches(buffer, fields.nameStart(field), fields.nameEnd(field))
                         && names(buffer, fields.valueStart(field), fields.valueEnd(field))) {

@@ -30,8 +30,8 @@ import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.node.state.Recorder.TlsHandshake;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.List;
@@ -307,7 +307,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     @Override
-    public void beginBody(BodyReader body, FieldTable fields, List<HeaderName> refused) {
+    public void beginBody(BodyReader body, HeaderTable fields, List<HeaderName> refused) {
         body.beginRequest(fields, refused);
     }
 

@@ -12,7 +12,7 @@ import io.weir.node.dataplane.exchange.AnswerWriter;
 import io.weir.node.dataplane.fields.FieldsWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBytes;
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ final class AnswerOut {
         }
     }
 
-    private BodyReader beginChunks(FieldTable fields) {
+    private BodyReader beginChunks(HeaderTable fields) {
         BodyReader reader = new BodyReader();
         reader.beginResponse(fields, false);
         reader.keepTrailers();

@@ -8,8 +8,8 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ final class RequestIn {
         received = whole;
     }
 
-    void beginBody(BodyReader newBody, FieldTable fields, List<HeaderName> newRefused) {
+    void beginBody(BodyReader newBody, HeaderTable fields, List<HeaderName> newRefused) {
         body = newBody;
         refused = newRefused;
         if (received || webSocket) {

@@ -18,8 +18,8 @@ import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -70,7 +70,7 @@ final class ServedStream extends Timed implements ClientStream {
     }
 
     @Override
-    public void beginBody(BodyReader body, FieldTable fields, List<HeaderName> refused) {
+    public void beginBody(BodyReader body, HeaderTable fields, List<HeaderName> refused) {
         request.beginBody(body, fields, refused);
     }
 

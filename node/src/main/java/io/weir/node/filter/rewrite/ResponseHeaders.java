@@ -1,6 +1,6 @@
 package io.weir.node.filter.rewrite;
 
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,7 @@ public final class ResponseHeaders {
 
     public static ResponseHeaders of(ParsedResponse head) {
         ResponseHeaders all = new ResponseHeaders();
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             if (!KnownField.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                 all.lines.add(new Line(

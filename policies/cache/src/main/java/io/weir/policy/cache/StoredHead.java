@@ -4,7 +4,7 @@ import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheControl.TargetedControl;
 import io.weir.policy.cache.decide.Conditions;
 import io.weir.policy.cache.decide.Freshness;
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
@@ -59,7 +59,7 @@ record StoredHead(
     }
 
     static StoredHead of(ParsedResponse head, long nowSeconds) {
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         List<Line> lines = new ArrayList<>(fields.count());
         for (int field = 0; field < fields.count(); field++) {
             if (KnownField.isHopByHop(fields.known(field))) {

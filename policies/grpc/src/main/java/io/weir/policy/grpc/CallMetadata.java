@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ record CallMetadata(
     }
 
     static CallMetadata of(ParsedResponse head) {
-        FieldTable fields = head.headers();
+        HeaderTable fields = head.headers();
         Reading reading = new Reading();
         for (int field = 0; field < fields.count(); field++) {
             int known = fields.known(field);

@@ -4,7 +4,7 @@ import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.policy.transform.format.BodyFault;
-import io.weir.protocol.http.FieldTable;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownField;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -212,7 +212,7 @@ final class AnswerConversion implements AnswerTranslation {
 
         static ConversionHead of(ParsedResponse head) {
             Reading reading = new Reading();
-            FieldTable fields = head.headers();
+            HeaderTable fields = head.headers();
             for (int field = 0; field < fields.count(); field++) {
                 if (!KnownField.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                     reading.field(

@@ -5,8 +5,8 @@ import io.weir.config.model.Template.Variable;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.protocol.http.FieldTable;
 import io.weir.protocol.http.HeaderName;
+import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -160,7 +160,7 @@ public final class CompiledTemplate {
 
     /** Repeated headers are comma-joined. */
     private static @Nullable String field(ParsedResponse answer, HeaderName name) {
-        FieldTable fields = answer.headers();
+        HeaderTable fields = answer.headers();
         String found = null;
         for (int field = 0; field < fields.count(); field++) {
             if (name.matches(answer.buffer(), fields.nameStart(field), fields.nameEnd(field))) {

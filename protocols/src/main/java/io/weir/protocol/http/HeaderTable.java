@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The headers of one message as buffer ranges, with their parsed framing and connection options. Follows RFC 9112 §5
  * and §6 strictly, to prevent request smuggling. Reused; not thread-safe.
  */
-public final class FieldTable {
+public final class HeaderTable {
     private static final int STRIDE = 5;
     private static final byte[] CHUNKED = Octets.ascii("chunked");
     private static final byte[] CLOSE = Octets.ascii("close");
