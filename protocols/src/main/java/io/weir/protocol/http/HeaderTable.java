@@ -90,34 +90,34 @@ public final class HeaderTable {
         if (at == ranges.length) {
             ranges = Arrays.copyOf(ranges, at * 2);
         }
-        int known = KnownField.of(buffer, nameStart, nameEnd);
+        int known = KnownHeader.of(buffer, nameStart, nameEnd);
         ranges[at] = nameStart;
         ranges[at + 1] = nameEnd;
         ranges[at + 2] = valueStart;
         ranges[at + 3] = valueEnd;
         ranges[at + 4] = known;
         count++;
-        return known == KnownField.OTHER ? null : interpret(known, valueStart, valueEnd);
+        return known == KnownHeader.OTHER ? null : interpret(known, valueStart, valueEnd);
     }
 
     private @Nullable HeadFault interpret(int known, int start, int end) {
         return switch (known) {
-            case KnownField.HOST -> {
+            case KnownHeader.HOST -> {
                 hosts++;
                 host = count - 1;
                 yield null;
             }
-            case KnownField.EXPECT -> {
+            case KnownHeader.EXPECT -> {
                 expect = count - 1;
                 yield null;
             }
-            case KnownField.UPGRADE -> {
+            case KnownHeader.UPGRADE -> {
                 upgrade = count - 1;
                 yield null;
             }
-            case KnownField.CONTENT_LENGTH -> length(start, end);
-            case KnownField.TRANSFER_ENCODING -> coding(start, end);
-            case KnownField.CONNECTION -> {
+            case KnownHeader.CONTENT_LENGTH -> length(start, end);
+            case KnownHeader.TRANSFER_ENCODING -> coding(start, end);
+            case KnownHeader.CONNECTION -> {
                 connection(start, end);
                 yield null;
             }
@@ -180,9 +180,9 @@ public final class HeaderTable {
         } else if (Octets.equalsIgnoreCase(buffer, from, to, KEEP_ALIVE)) {
             keepAlive = true;
         } else {
-            int known = KnownField.of(buffer, from, to);
-            connectionNamesHeaders |= known == KnownField.OTHER;
-            requestsUpgrade |= known == KnownField.UPGRADE;
+            int known = KnownHeader.of(buffer, from, to);
+            connectionNamesHeaders |= known == KnownHeader.OTHER;
+            requestsUpgrade |= known == KnownHeader.UPGRADE;
         }
     }
 
@@ -221,7 +221,7 @@ public final class HeaderTable {
         return ranges[field * STRIDE + 3];
     }
 
-    /** One of {@link KnownField}. */
+    /** One of {@link KnownHeader}. */
     public int known(int field) {
         return ranges[field * STRIDE + 4];
     }
@@ -267,11 +267,11 @@ public final class HeaderTable {
 
     /** Whether {@code Connection} marks this header as hop-by-hop. */
     public boolean isNamedByConnection(int field) {
-        if (!connectionNamesHeaders || known(field) != KnownField.OTHER) {
+        if (!connectionNamesHeaders || known(field) != KnownHeader.OTHER) {
             return false;
         }
         for (int i = 0; i < count; i++) {
-            if (known(i) == KnownField.CONNECTION && names(i, field)) {
+            if (known(i) == KnownHeader.CONNECTION && names(i, field)) {
                 return true;
             }
         }

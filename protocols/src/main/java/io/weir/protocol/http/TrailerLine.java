@@ -21,9 +21,9 @@ public final class TrailerLine {
                 return false;
             }
         }
-        int known = KnownField.of(buffer, start, colon);
+        int known = KnownHeader.of(buffer, start, colon);
         boolean credential = Octets.equalsIgnoreCase(buffer, start, colon, AUTHORIZATION)
                 || Octets.equalsIgnoreCase(buffer, start, colon, COOKIE);
-        return !credential && (known == KnownField.OTHER || known == KnownField.DATE);
+        return !credential && (known == KnownHeader.OTHER || known == KnownHeader.DATE);
     }
 }

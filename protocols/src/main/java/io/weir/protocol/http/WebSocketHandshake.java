@@ -55,7 +55,7 @@ public final class WebSocketHandshake {
 
     private static boolean namesWebSocket(byte[] buffer, HeaderTable fields) {
         for (int field = 0; field < fields.count(); field++) {
-            if (fields.known(field) == KnownField.UPGRADE
+            if (fields.known(field) == KnownHeader.UPGRADE
                     && lists(buffer, fields.valueStart(field), fields.valueEnd(field))) {
                 return true;
             }

@@ -6,7 +6,7 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
 import io.weir.policy.api.RouteMatch;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
@@ -98,7 +98,7 @@ final class Acceptance {
             HeaderTable fields = request.headers();
             byte[] best = null;
             for (int field = fields.count() - 1; field >= 0; field--) {
-                if (fields.known(field) != KnownField.X_FORWARDED_FOR) {
+                if (fields.known(field) != KnownHeader.X_FORWARDED_FOR) {
                     continue;
                 }
                 String[] elements = request.text(fields.valueStart(field), fields.valueEnd(field))
@@ -121,7 +121,7 @@ final class Acceptance {
         static boolean saysHttps(ParsedRequest request) {
             HeaderTable fields = request.headers();
             for (int field = 0; field < fields.count(); field++) {
-                if (fields.known(field) == KnownField.X_FORWARDED_PROTO) {
+                if (fields.known(field) == KnownHeader.X_FORWARDED_PROTO) {
                     return fields.valueIs(field, HTTPS);
                 }
             }

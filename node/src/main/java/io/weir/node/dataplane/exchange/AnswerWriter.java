@@ -5,7 +5,7 @@ import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.decide.route.Relocation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
@@ -55,9 +55,9 @@ public final class AnswerWriter {
         int run = fields.lineStart(0);
         for (int field = 0; field < count; field++) {
             int known = fields.known(field);
-            dated |= known == KnownField.DATE;
-            if (!KnownField.isHopByHop(known)
-                    && known != KnownField.X_REQUEST_ID
+            dated |= known == KnownHeader.DATE;
+            if (!KnownHeader.isHopByHop(known)
+                    && known != KnownHeader.X_REQUEST_ID
                     && !exchange.requestId.isIn(buffer, fields, field)
                     && !fields.isNamedByConnection(field)
                     && (sheet == null || !sheet.removesFromResponse(buffer, fields, field))) {
@@ -96,7 +96,7 @@ public final class AnswerWriter {
         out.clear().add(VERSION).number(head.status()).add(' ');
         reason(out, head);
         for (int field = 0; field < fields.count(); field++) {
-            if (fields.known(field) == KnownField.OTHER && !fields.isNamedByConnection(field)) {
+            if (fields.known(field) == KnownHeader.OTHER && !fields.isNamedByConnection(field)) {
                 out.add(buffer, fields.nameStart(field), fields.valueEnd(field)).line();
             }
         }

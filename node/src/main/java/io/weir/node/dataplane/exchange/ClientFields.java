@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 
@@ -55,8 +55,8 @@ final class ClientFields {
         }
         for (int field = 0; peer.trusted() && field < fields.count(); field++) {
             int known = fields.known(field);
-            proto |= known == KnownField.X_FORWARDED_PROTO;
-            host |= known == KnownField.X_FORWARDED_HOST;
+            proto |= known == KnownHeader.X_FORWARDED_PROTO;
+            host |= known == KnownHeader.X_FORWARDED_HOST;
         }
         if (!proto) {
             out.add(peer.secure() ? FORWARDED_PROTO_TLS : FORWARDED_PROTO);
@@ -75,7 +75,7 @@ final class ClientFields {
         HeaderTable fields = request.headers();
         out.add(FORWARDED_FOR);
         for (int field = 0; peer.trusted() && field < fields.count(); field++) {
-            if (fields.known(field) == KnownField.X_FORWARDED_FOR) {
+            if (fields.known(field) == KnownHeader.X_FORWARDED_FOR) {
                 out.add(request.buffer(), fields.valueStart(field), fields.valueEnd(field))
                         .add(COMMA);
             }

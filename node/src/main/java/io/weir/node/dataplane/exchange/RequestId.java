@@ -4,7 +4,7 @@ import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.ParsedRequest;
 
 /**
@@ -39,7 +39,7 @@ final class RequestId {
         header = RequestIdHeader.DEFAULT;
         HeaderTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
-            if (fields.known(field) == KnownField.X_REQUEST_ID) {
+            if (fields.known(field) == KnownHeader.X_REQUEST_ID) {
                 if (keep(request.buffer(), fields.valueStart(field), fields.valueEnd(field))) {
                     return;
                 }
@@ -96,7 +96,7 @@ final class RequestId {
         out.add(header.lineStart()).add(bytes, 0, length).line();
     }
 
-    /** Whether this is the custom id header. {@link KnownField} covers {@code X-Request-Id}. */
+    /** Whether this is the custom id header. {@link KnownHeader} covers {@code X-Request-Id}. */
     boolean isIn(byte[] buffer, HeaderTable fields, int field) {
         return header != RequestIdHeader.DEFAULT
                 && header.name().matches(buffer, fields.nameStart(field), fields.nameEnd(field));

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.WebSocketHandshake;
@@ -75,7 +75,7 @@ final class RequestWriter {
     private static boolean asksForTrailers(ParsedRequest request) {
         HeaderTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
-            if (fields.known(field) == KnownField.TE && fields.valueIs(field, TRAILERS)) {
+            if (fields.known(field) == KnownHeader.TE && fields.valueIs(field, TRAILERS)) {
                 return true;
             }
         }
@@ -182,11 +182,11 @@ final class RequestWriter {
     private static boolean isKept(HeaderTable fields, int field, boolean trusted) {
         int known = fields.known(field);
         return switch (known) {
-            case KnownField.OTHER, KnownField.CONTENT_LENGTH, KnownField.DATE -> true;
-            case KnownField.X_FORWARDED_PROTO,
-                    KnownField.X_FORWARDED_HOST,
-                    KnownField.X_FORWARDED_MORE,
-                    KnownField.FORWARDED -> trusted;
+            case KnownHeader.OTHER, KnownHeader.CONTENT_LENGTH, KnownHeader.DATE -> true;
+            case KnownHeader.X_FORWARDED_PROTO,
+                    KnownHeader.X_FORWARDED_HOST,
+                    KnownHeader.X_FORWARDED_MORE,
+                    KnownHeader.FORWARDED -> trusted;
             default -> false;
         };
     }
@@ -194,12 +194,12 @@ final class RequestWriter {
     /** Whether this is a proxy-only header sent by an untrusted peer. */
     static boolean isUnbelieved(int known, boolean trusted) {
         return switch (known) {
-            case KnownField.X_FORWARDED_FOR,
-                    KnownField.X_FORWARDED_PROTO,
-                    KnownField.X_FORWARDED_HOST,
-                    KnownField.X_FORWARDED_MORE,
-                    KnownField.FORWARDED -> !trusted;
-            case KnownField.CLIENT_CERT, KnownField.CLIENT_CERT_CHAIN, KnownField.LOOKALIKE -> true;
+            case KnownHeader.X_FORWARDED_FOR,
+                    KnownHeader.X_FORWARDED_PROTO,
+                    KnownHeader.X_FORWARDED_HOST,
+                    KnownHeader.X_FORWARDED_MORE,
+                    KnownHeader.FORWARDED -> !trusted;
+            case KnownHeader.CLIENT_CERT, KnownHeader.CLIENT_CERT_CHAIN, KnownHeader.LOOKALIKE -> true;
             default -> false;
         };
     }
@@ -232,7 +232,7 @@ final class RequestWriter {
             HeaderTable fields = request.headers();
             for (int field = 0; field < fields.count(); field++) {
                 int known = fields.known(field);
-                if (known != KnownField.HOST && !KnownField.isHopByHop(known) && !fields.isNamedByConnection(field)) {
+                if (known != KnownHeader.HOST && !KnownHeader.isHopByHop(known) && !fields.isNamedByConnection(field)) {
                     out.write(buffer, fields.nameStart(field), fields.valueEnd(field) - fields.nameStart(field));
                     text(out, "\r\n");
                 }

@@ -1,7 +1,7 @@
 package io.weir.node.filter.rewrite;
 
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class ResponseHeaders {
         ResponseHeaders all = new ResponseHeaders();
         HeaderTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
-            if (!KnownField.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
+            if (!KnownHeader.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                 all.lines.add(new Line(
                         text(head, fields.nameStart(field), fields.nameEnd(field)),
                         text(head, fields.valueStart(field), fields.valueEnd(field))));

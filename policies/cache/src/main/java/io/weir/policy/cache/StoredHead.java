@@ -5,7 +5,7 @@ import io.weir.policy.cache.decide.CacheControl.TargetedControl;
 import io.weir.policy.cache.decide.Conditions;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.value.HttpDate;
@@ -62,7 +62,7 @@ record StoredHead(
         HeaderTable fields = head.headers();
         List<Line> lines = new ArrayList<>(fields.count());
         for (int field = 0; field < fields.count(); field++) {
-            if (KnownField.isHopByHop(fields.known(field))) {
+            if (KnownHeader.isHopByHop(fields.known(field))) {
                 continue;
             }
             String name = text(head, fields.nameStart(field), fields.nameEnd(field));

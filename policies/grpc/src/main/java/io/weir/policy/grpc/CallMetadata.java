@@ -3,7 +3,7 @@ package io.weir.policy.grpc;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -35,8 +35,8 @@ record CallMetadata(
         Reading reading = new Reading();
         for (int field = 0; field < fields.count(); field++) {
             int known = fields.known(field);
-            if (!KnownField.isHopByHop(known)
-                    && known != KnownField.CONTENT_LENGTH
+            if (!KnownHeader.isHopByHop(known)
+                    && known != KnownHeader.CONTENT_LENGTH
                     && !fields.isNamedByConnection(field)) {
                 reading.field(
                         text(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),

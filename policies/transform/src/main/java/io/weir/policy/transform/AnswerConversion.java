@@ -5,7 +5,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.HeaderTable;
-import io.weir.protocol.http.KnownField;
+import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.io.ByteArrayOutputStream;
@@ -214,7 +214,7 @@ final class AnswerConversion implements AnswerTranslation {
             Reading reading = new Reading();
             HeaderTable fields = head.headers();
             for (int field = 0; field < fields.count(); field++) {
-                if (!KnownField.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
+                if (!KnownHeader.isHopByHop(fields.known(field)) && !fields.isNamedByConnection(field)) {
                     reading.field(
                             text(head.buffer(), fields.nameStart(field), fields.nameEnd(field)),
                             text(head.buffer(), fields.valueStart(field), fields.valueEnd(field)));

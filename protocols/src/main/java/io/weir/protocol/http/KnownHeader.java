@@ -1,7 +1,7 @@
 package io.weir.protocol.http;
 
 /** Small integer ids for the headers that the gateway interprets, assigned during parsing. */
-public final class KnownField {
+public final class KnownHeader {
     public static final int OTHER = 0;
     public static final int HOST = 1;
     public static final int CONTENT_LENGTH = 2;
@@ -75,7 +75,7 @@ public final class KnownField {
         }
     }
 
-    private KnownField() {}
+    private KnownHeader() {}
 
     /** The id of the header named {@code buffer[start, end)}. */
     static int of(byte[] buffer, int start, int end) {
