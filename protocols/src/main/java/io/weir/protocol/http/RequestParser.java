@@ -232,15 +232,15 @@ public final class RequestParser {
         head.pathEnd = mark > start ? path(start, mark) : head.authorityStart;
         head.queryStart = Math.min(mark + 1, end);
         head.queryEnd = end;
-        return head.pathEnd == PathForm.BAD ? HeadFault.BAD_PATH : null;
+        return head.pathEnd == PathNormalizer.BAD ? HeadFault.BAD_PATH : null;
     }
 
     private int path(int start, int end) {
-        if (PathForm.isPlain(head.buffer, start, end)) {
+        if (PathNormalizer.isPlain(head.buffer, start, end)) {
             return end;
         }
         head.keepSentPath(start, end);
-        return PathForm.normalise(head.buffer, start, end);
+        return PathNormalizer.normalise(head.buffer, start, end);
     }
 
     private @Nullable HeadFault complete() {

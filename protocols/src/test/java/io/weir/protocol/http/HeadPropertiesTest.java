@@ -45,12 +45,12 @@ final class HeadPropertiesTest {
     void aNormalPathIsItsOwnNormalForm() {
         forSeeds(50_000, seed -> new RandomHeads(seed).path(), path -> {
             byte[] bytes = path.getBytes(StandardCharsets.ISO_8859_1);
-            int end = PathForm.normalise(bytes, 0, bytes.length);
-            if (end == PathForm.BAD) {
+            int end = PathNormalizer.normalise(bytes, 0, bytes.length);
+            if (end == PathNormalizer.BAD) {
                 return;
             }
             String once = new String(bytes, 0, end, StandardCharsets.ISO_8859_1);
-            assertThat(PathForm.normalise(bytes, 0, end)).isEqualTo(end);
+            assertThat(PathNormalizer.normalise(bytes, 0, end)).isEqualTo(end);
             assertThat(new String(bytes, 0, end, StandardCharsets.ISO_8859_1)).isEqualTo(once);
             assertThat(once).startsWith("/").doesNotContain("//", "/./", "/../");
             assertThat(once.endsWith("/..") || once.endsWith("/.")).isFalse();

@@ -5,10 +5,10 @@ package io.weir.protocol.http;
  * digits, and removes dot and empty segments. Encoded slashes and other reserved characters are kept, so that gateway
  * and backend see the same path. Rejects segments that only some backends treat as {@code ..}.
  */
-final class PathForm {
+final class PathNormalizer {
     static final int BAD = -1;
 
-    private PathForm() {}
+    private PathNormalizer() {}
 
     /**
      * Normalises the absolute path in {@code buffer[start, end)} in place; it never grows. Returns the new end, or
