@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.value.AcceptField;
+import io.weir.protocol.http.value.AcceptHeader;
 import io.weir.protocol.http.value.MediaType;
 
 /** Reads the media type headers that matter for gRPC calls. Allocates. */
@@ -28,6 +28,6 @@ final class MediaChoice {
     /** Whether {@code Accept} lists a type with this prefix and a non-zero weight. */
     static boolean accepts(RequestHead head, String begin) {
         String accept = head.joined(ACCEPT, ",");
-        return accept != null && AcceptField.names(accept, begin);
+        return accept != null && AcceptHeader.names(accept, begin);
     }
 }

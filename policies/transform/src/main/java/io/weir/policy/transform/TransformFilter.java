@@ -20,7 +20,7 @@ import io.weir.policy.transform.format.YamlCodec;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
-import io.weir.protocol.http.value.AcceptField;
+import io.weir.protocol.http.value.AcceptHeader;
 import io.weir.protocol.http.value.MediaType;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +102,7 @@ public final class TransformFilter implements Filter {
 
     private @Nullable ConversionPlan plan(FilterContext exchange, Transform.Response offer, List<BodyEdit> changes) {
         String accept = exchange.request().header(ACCEPT);
-        int chosen = AcceptField.choose(accept == null ? "" : accept, offer.offer());
+        int chosen = AcceptHeader.choose(accept == null ? "" : accept, offer.offer());
         if (chosen < 0) {
             return null;
         }

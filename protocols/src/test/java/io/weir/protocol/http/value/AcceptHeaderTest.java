@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class AcceptFieldTest {
+final class AcceptHeaderTest {
     private static final List<String> OFFERS = List.of("application/json", "application/xml", "text/csv");
 
     @ParameterizedTest(name = "{0} -> {1}: {2}")
@@ -25,7 +25,7 @@ final class AcceptFieldTest {
                 "image/png                               | -1 | none",
             })
     void theClientsWeightsDecide(String accept, int chosen, String why) {
-        assertThat(AcceptField.choose(accept, OFFERS)).as(why).isEqualTo(chosen);
+        assertThat(AcceptHeader.choose(accept, OFFERS)).as(why).isEqualTo(chosen);
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -40,6 +40,6 @@ final class AcceptFieldTest {
                 "*/*                             | false",
             })
     void aTypeIsNamedByItsBeginning(String accept, boolean named) {
-        assertThat(AcceptField.names(accept, "application/grpc")).isEqualTo(named);
+        assertThat(AcceptHeader.names(accept, "application/grpc")).isEqualTo(named);
     }
 }

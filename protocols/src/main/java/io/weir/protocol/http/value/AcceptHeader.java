@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /** {@code Accept} (RFC 9110 §12.5.1). Ignores parameters other than {@code q}, since offered types have none. */
-public final class AcceptField {
-    private AcceptField() {}
+public final class AcceptHeader {
+    private AcceptHeader() {}
 
     /** Whether it lists a type with this prefix and a non-zero weight. */
     public static boolean names(String accept, String begin) {
