@@ -12,7 +12,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
-import io.weir.protocol.http.value.MediaTypes;
+import io.weir.protocol.http.value.MediaTypeSet;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
@@ -39,12 +39,12 @@ public final class CompressFilter implements Filter {
 
     private final CodingPolicy.Compress policy;
     private final List<ContentCoding> codings;
-    private final MediaTypes types;
+    private final MediaTypeSet types;
 
     public CompressFilter(CodingPolicy.Compress policy) {
         this.policy = policy;
         this.codings = Codings.available(policy.name(), policy.codings());
-        this.types = new MediaTypes(policy.types());
+        this.types = new MediaTypeSet(policy.types());
     }
 
     @Override
@@ -264,7 +264,7 @@ public final class CompressFilter implements Filter {
             byte[] plain = answer.body().getBytes(StandardCharsets.UTF_8);
             boolean fits = plain.length > 0
                     && plain.length >= policy.leastBytes()
-                    && new MediaTypes(policy.types()).contains(answer.contentType());
+                    && new MediaTypeSet(policy.types()).contains(answer.contentType());
             return fits ? Optional.of(new FixedAnswerFilter(policy, answer, plain)) : Optional.empty();
         }
 

@@ -7,7 +7,7 @@ import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.value.MediaTypes;
+import io.weir.protocol.http.value.MediaTypeSet;
 import java.util.List;
 
 /** Limits a request's target length, body length and content type before the body is read. */
@@ -20,12 +20,12 @@ public final class RequestLimitsFilter implements Filter {
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
 
     private final ProtectionPolicy.RequestLimits policy;
-    private final MediaTypes types;
+    private final MediaTypeSet types;
     private final String accepted;
 
     public RequestLimitsFilter(ProtectionPolicy.RequestLimits policy) {
         this.policy = policy;
-        types = new MediaTypes(policy.contentTypes());
+        types = new MediaTypeSet(policy.contentTypes());
         accepted = String.join(", ", policy.contentTypes());
     }
 

@@ -3,7 +3,7 @@ package io.weir.node.filter.protect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.testkit.Allocations;
-import io.weir.protocol.http.value.MediaTypes;
+import io.weir.protocol.http.value.MediaTypeSet;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class MediaTypesTest {
-    private static boolean has(MediaTypes types, String value) {
+    private static boolean has(MediaTypeSet types, String value) {
         byte[] padded = ("<" + value + ">").getBytes(StandardCharsets.ISO_8859_1);
         return types.contains(padded, 1, padded.length - 1);
     }
@@ -48,14 +48,14 @@ final class MediaTypesTest {
             ;                                | text/*             | false | nothing but parameters
             """)
     void whatIsOfAType(String value, String type, boolean in, String reason) {
-        assertThat(has(new MediaTypes(List.of(type)), value)).as(reason).isEqualTo(in);
+        assertThat(has(new MediaTypeSet(List.of(type)), value)).as(reason).isEqualTo(in);
     }
 
     @Test
     void itTakesWhatTheGrammarSaysAndNothingElse() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        MediaTypes types = new MediaTypes(List.of("application/json", "text/*", "image/*+xml"));
+        MediaTypeSet types = new MediaTypeSet(List.of("application/json", "text/*", "image/*+xml"));
         String token = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";
         String grammar = "(?is)(application/json|text/" + token + "|image/" + token + "[+]xml)[ \t]*(;.*)?";
         String[] parts = {
@@ -74,7 +74,7 @@ final class MediaTypesTest {
 
     @Test
     void aLookUpAllocatesNothing() {
-        MediaTypes types = new MediaTypes(List.of("application/json", "text/*"));
+        MediaTypeSet types = new MediaTypeSet(List.of("application/json", "text/*"));
         byte[] value = "text/html; charset=utf-8".getBytes(StandardCharsets.US_ASCII);
         assertThat(Allocations.leastOf(() -> types.contains(value, 0, value.length)))
                 .isZero();
@@ -93,7 +93,7 @@ final class MediaTypesTest {
                 "audio                          | false | no type at all",
             })
     void mediaTypesAreFoundByPatterns(String type, boolean contained, String why) {
-        MediaTypes types = new MediaTypes(List.of("text/html", "application/*+json", "audio/*"));
+        MediaTypeSet types = new MediaTypeSet(List.of("text/html", "application/*+json", "audio/*"));
         assertThat(types.contains(type)).as(why).isEqualTo(contained);
     }
 }

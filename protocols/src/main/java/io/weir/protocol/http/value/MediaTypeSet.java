@@ -8,7 +8,7 @@ import java.util.List;
  * Media types of a policy: {@code application/json}, {@code text/*}, {@code application/*+json}. Immutable; a
  * look-up allocates nothing.
  */
-public final class MediaTypes {
+public final class MediaTypeSet {
     private static final byte[] NOTHING = {};
 
     private final Entry[] entries;
@@ -38,7 +38,7 @@ public final class MediaTypes {
     }
 
     /** @param types in lower case */
-    public MediaTypes(List<String> types) {
+    public MediaTypeSet(List<String> types) {
         entries = types.stream().map(Entry::of).toArray(Entry[]::new);
     }
 
