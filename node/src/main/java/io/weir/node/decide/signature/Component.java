@@ -50,11 +50,11 @@ record Component(String name, Form form, String key, String identifier) {
         if (name.equals("@query-param")) {
             Bare parameter = parameters.get("name");
             return parameters.size() == 1 && parameter != null && parameter.isString()
-                    ? new Component(name, Form.PLAIN, parameter.string(), item.written())
+                    ? new Component(name, Form.PLAIN, parameter.string(), item.serialized())
                     : null;
         }
         return DERIVED.contains(name) && parameters.isEmpty()
-                ? new Component(name, Form.PLAIN, "", item.written())
+                ? new Component(name, Form.PLAIN, "", item.serialized())
                 : null;
     }
 
@@ -82,7 +82,7 @@ record Component(String name, Form form, String key, String identifier) {
             form = form == Form.KEY ? Form.KEY : asked;
             key = asked == Form.KEY ? parameter.getValue().string() : key;
         }
-        return new Component(name, form, key, item.written());
+        return new Component(name, form, key, item.serialized());
     }
 
     private static @Nullable Form form(String parameter, Bare value) {

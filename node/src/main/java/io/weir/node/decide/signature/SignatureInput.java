@@ -123,7 +123,7 @@ public record SignatureInput(
                 string(parameters, "alg"),
                 string(parameters, "keyid"),
                 string(parameters, "tag"),
-                list.written(),
+                list.serialized(),
                 made.bare().bytes());
     }
 

@@ -158,7 +158,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
             return switch (type) {
                 case ITEM -> {
                     Item item = StructuredField.item(value, Rules.UNIQUE_KEYS);
-                    yield item == null ? null : item.written();
+                    yield item == null ? null : item.serialized();
                 }
                 case LIST -> {
                     List<Member> list = StructuredField.list(value, Rules.UNIQUE_KEYS);
@@ -175,7 +175,7 @@ public record SignedRequest(RequestHead head, boolean secure) {
         static @Nullable String member(String value, String key) {
             Map<String, Member> dictionary = StructuredField.dictionary(value, Rules.UNIQUE_KEYS);
             Member member = dictionary == null ? null : dictionary.get(key);
-            return member == null ? null : member.written();
+            return member == null ? null : member.serialized();
         }
 
         /** {@code bs}: null if the header is absent. */

@@ -107,7 +107,7 @@ public final class StructuredField {
         /** Appends it with its parameters. */
         void write(StringBuilder out);
 
-        default String written() {
+        default String serialized() {
             StringBuilder out = new StringBuilder();
             write(out);
             return out.toString();

@@ -45,7 +45,7 @@ final class StructuredParser {
         skipSpaces();
         while (at < text.length()) {
             String key = key();
-            Member member = next() == '=' ? valueBehindEquals() : new Item(Bare.TRUE, parameters());
+            Member member = next() == '=' ? valueAfterEquals() : new Item(Bare.TRUE, parameters());
             put(members, key, member);
             endOfMember();
         }
@@ -58,7 +58,7 @@ final class StructuredParser {
         }
     }
 
-    private Member valueBehindEquals() throws Malformed {
+    private Member valueAfterEquals() throws Malformed {
         at++;
         return member();
     }
@@ -172,7 +172,7 @@ final class StructuredParser {
         return switch (first) {
             case '"' -> string();
             case ':' -> bytes();
-            case '?' -> truth();
+            case '?' -> bool();
             case '@' -> date();
             case '%' -> display();
             default -> throw new Malformed();
@@ -254,7 +254,7 @@ final class StructuredParser {
         }
     }
 
-    private Bare truth() throws Malformed {
+    private Bare bool() throws Malformed {
         at++;
         if (next() != '0' && next() != '1') {
             throw new Malformed();

@@ -42,7 +42,7 @@ final class StructuredFieldTest {
             })
     void anItemIsReadAndWritten(String text, String written, String reason) {
         Item item = StructuredField.item("  " + text + " ", Rules.UNIQUE_KEYS);
-        assertThat(item == null ? null : item.written()).as(reason).isEqualTo(written);
+        assertThat(item == null ? null : item.serialized()).as(reason).isEqualTo(written);
     }
 
     @ParameterizedTest
