@@ -32,7 +32,7 @@ final class AdminApi {
     AdminApi(
             ActorSystem<?> system,
             AdminPorts ports,
-            AdminListening listening,
+            AdminListenerSettings listening,
             AdminAddress adminAddress,
             HealthResource health) {
         Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());

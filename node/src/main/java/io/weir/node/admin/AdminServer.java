@@ -34,13 +34,13 @@ public final class AdminServer {
             scala.concurrent.duration.FiniteDuration.apply(90, TimeUnit.SECONDS);
 
     private final ActorSystem<?> system;
-    private final AdminListening listening;
+    private final AdminListenerSettings listening;
     private final HealthResource health;
     private final AdminAddress address;
     private final CompletableFuture<ServerBinding> binding = new CompletableFuture<>();
     private volatile @Nullable AdminApi api;
 
-    private AdminServer(ActorSystem<?> system, AdminListening listening, Lifecycle lifecycle) {
+    private AdminServer(ActorSystem<?> system, AdminListenerSettings listening, Lifecycle lifecycle) {
         this.system = system;
         this.listening = listening;
         this.health = new HealthResource(system, lifecycle);
@@ -49,7 +49,7 @@ public final class AdminServer {
 
     /** Completes when the socket is bound, or fails with a {@link BindException} naming the address. */
     public static CompletionStage<AdminServer> bind(
-            ActorSystem<?> system, AdminListening listening, Lifecycle lifecycle) {
+            ActorSystem<?> system, AdminListenerSettings listening, Lifecycle lifecycle) {
         AdminServer server = new AdminServer(system, listening, lifecycle);
         ServerBuilder plain = server.at(listening.address());
         ServerBuilder builder = listening

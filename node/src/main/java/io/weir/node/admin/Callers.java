@@ -44,7 +44,7 @@ final class Callers {
     private final boolean certificateRequired;
     private final LongAdder wrong = new LongAdder();
 
-    Callers(AdminTokens tokens, AdminIssuer issuer, Guesses guesses, AdminListening listening) {
+    Callers(AdminTokens tokens, AdminIssuer issuer, Guesses guesses, AdminListenerSettings listening) {
         this.nodeToken = listening.token();
         this.tokens = tokens;
         this.issuer = issuer;

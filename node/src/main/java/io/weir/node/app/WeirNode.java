@@ -9,7 +9,7 @@ import io.weir.config.model.Upstream;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.NamedFiles;
 import io.weir.config.parse.Warnings;
-import io.weir.node.admin.AdminListening;
+import io.weir.node.admin.AdminListenerSettings;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
 import io.weir.node.admin.Lifecycle;
@@ -119,7 +119,7 @@ final class WeirNode implements Rejoining.Node {
     }
 
     private int runAlone() throws IOException {
-        AdminListening listening = adminListening();
+        AdminListenerSettings listening = adminListening();
         try (Telemetry telemetry = Telemetry.start(settings.accessLog())) {
             DurableData durable = DataDirectory.durable(settings.dataDir(), Instant.now());
             Membership own = Membership.start(settings, durable);
@@ -146,7 +146,7 @@ final class WeirNode implements Rejoining.Node {
     }
 
     /** Runs before anything is started, to fail fast on an unusable file. */
-    private AdminListening adminListening() throws IOException {
+    private AdminListenerSettings adminListening() throws IOException {
         NodeSettings.Admin admin = settings.admin();
         AdminToken token = AdminToken.inFile(admin.tokenFile());
         sealing = CertificateWiring.sealing(settings);
@@ -157,7 +157,7 @@ final class WeirNode implements Rejoining.Node {
         if (admin.tls().isPresent()) {
             AdminTls tls = AdminTls.of(admin.tls().get(), ADMIN_LOOK_AGAIN);
             adminTls = Optional.of(tls);
-            return AdminListening.of(admin, token, Optional.of(tls));
+            return AdminListenerSettings.of(admin, token, Optional.of(tls));
         }
         if (!admin.isLoopback()) {
             LOG.warn(
@@ -165,10 +165,10 @@ final class WeirNode implements Rejoining.Node {
                             + " network; set weir.admin.tls",
                     admin.address());
         }
-        return AdminListening.of(admin, token, Optional.empty());
+        return AdminListenerSettings.of(admin, token, Optional.empty());
     }
 
-    private void serve(Membership own, DurableData durable, Telemetry telemetry, AdminListening listening)
+    private void serve(Membership own, DurableData durable, Telemetry telemetry, AdminListenerSettings listening)
             throws IOException {
         AdminServer admin = AdminServer.bind(own.system(), listening, lifecycle)
                 .toCompletableFuture()

@@ -25,10 +25,10 @@ final class AdminClient implements AutoCloseable {
     }
 
     static AdminClient of(FakeNode node) {
-        return of(node, AdminListening.plain(new HostPort("127.0.0.1", 0), AdminToken.of(TOKEN)));
+        return of(node, AdminListenerSettings.plain(new HostPort("127.0.0.1", 0), AdminToken.of(TOKEN)));
     }
 
-    static AdminClient of(FakeNode node, AdminListening listening) {
+    static AdminClient of(FakeNode node, AdminListenerSettings listening) {
         return new AdminClient(serve(Shared.SYSTEM, node.ports(), listening));
     }
 
@@ -38,7 +38,7 @@ final class AdminClient implements AutoCloseable {
     }
 
     /** The admin API of a node that has started. */
-    static AdminServer serve(ActorSystem<?> system, AdminPorts ports, AdminListening listening) {
+    static AdminServer serve(ActorSystem<?> system, AdminPorts ports, AdminListenerSettings listening) {
         Lifecycle lifecycle = new Lifecycle();
         AdminServer server = AdminServer.bind(system, listening, lifecycle)
                 .toCompletableFuture()

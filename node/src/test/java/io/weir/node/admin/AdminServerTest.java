@@ -75,7 +75,7 @@ class AdminServerTest {
     @BeforeEach
     void startServer() {
         server = AdminClient.serve(
-                system, node.ports(), AdminListening.plain(new HostPort("127.0.0.1", 0), AdminToken.of(TOKEN)));
+                system, node.ports(), AdminListenerSettings.plain(new HostPort("127.0.0.1", 0), AdminToken.of(TOKEN)));
     }
 
     @AfterEach
@@ -427,7 +427,7 @@ class AdminServerTest {
     @Test
     void anAddressInUseIsNamed() {
         assertThatThrownBy(() -> AdminClient.serve(
-                        system, node.ports(), AdminListening.plain(server.address(), AdminToken.of(TOKEN))))
+                        system, node.ports(), AdminListenerSettings.plain(server.address(), AdminToken.of(TOKEN))))
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(BindException.class)
                 .hasMessageContaining(server.address().toString());

@@ -70,7 +70,7 @@ class AdminTlsTest {
                 new HostPort("127.0.0.1", 0), folder.resolve("token"), List.of(), Optional.of(tls), Optional.empty());
         return AdminClient.of(
                 node,
-                AdminListening.of(
+                AdminListenerSettings.of(
                         settings, AdminToken.of(AdminClient.TOKEN), Optional.of(AdminTls.of(tls, Duration.ZERO))));
     }
 

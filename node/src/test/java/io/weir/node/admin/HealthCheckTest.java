@@ -24,8 +24,8 @@ class HealthCheckTest {
 
     @BeforeEach
     void bind() {
-        AdminListening listening =
-                AdminListening.plain(new HostPort("127.0.0.1", 0), AdminToken.of("a-token-of-many-characters"));
+        AdminListenerSettings listening =
+                AdminListenerSettings.plain(new HostPort("127.0.0.1", 0), AdminToken.of("a-token-of-many-characters"));
         server = AdminServer.bind(system, listening, lifecycle)
                 .toCompletableFuture()
                 .join();

@@ -23,10 +23,11 @@ class OwnHostsTest {
 
     @BeforeEach
     void start() {
-        AdminListening plain = AdminListening.plain(new HostPort("127.0.0.1", 0), AdminToken.of(AdminClient.TOKEN));
+        AdminListenerSettings plain =
+                AdminListenerSettings.plain(new HostPort("127.0.0.1", 0), AdminToken.of(AdminClient.TOKEN));
         admin = AdminClient.of(
                 node,
-                new AdminListening(
+                new AdminListenerSettings(
                         plain.address(),
                         plain.token(),
                         List.of("Admin.Example.com"),

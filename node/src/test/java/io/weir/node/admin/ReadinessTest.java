@@ -30,7 +30,7 @@ class ReadinessTest {
             AdminServer server = AdminClient.serve(
                     membership.system(),
                     new FakeNode().ports(),
-                    AdminListening.plain(
+                    AdminListenerSettings.plain(
                             settings.admin().address(),
                             AdminToken.inFile(settings.admin().tokenFile())));
             assertThat(status(server, "/health/live")).isEqualTo(200);

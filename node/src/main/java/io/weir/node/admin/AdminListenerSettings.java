@@ -17,20 +17,20 @@ import javax.net.ssl.SSLEngine;
  * @param clients maps client certificates to roles
  * @param certificateRequired clients without a certificate can only access health checks
  */
-public record AdminListening(
+public record AdminListenerSettings(
         HostPort address,
         AdminToken token,
         List<String> hosts,
         Optional<Supplier<SSLEngine>> tls,
         NodeSettings.AdminClients clients,
         boolean certificateRequired) {
-    public AdminListening {
+    public AdminListenerSettings {
         hosts = List.copyOf(hosts);
     }
 
     /** Plaintext, as on the loopback. */
-    public static AdminListening plain(HostPort address, AdminToken token) {
-        return new AdminListening(
+    public static AdminListenerSettings plain(HostPort address, AdminToken token) {
+        return new AdminListenerSettings(
                 address,
                 token,
                 List.of(),
@@ -40,9 +40,10 @@ public record AdminListening(
     }
 
     /** @param tls the engine factory for {@code settings.tls()} */
-    public static AdminListening of(NodeSettings.Admin settings, AdminToken token, Optional<Supplier<SSLEngine>> tls) {
-        AdminListening plain = plain(settings.address(), token);
-        return new AdminListening(
+    public static AdminListenerSettings of(
+            NodeSettings.Admin settings, AdminToken token, Optional<Supplier<SSLEngine>> tls) {
+        AdminListenerSettings plain = plain(settings.address(), token);
+        return new AdminListenerSettings(
                 settings.address(),
                 token,
                 settings.hosts(),
