@@ -31,7 +31,7 @@ final class AdminApi {
     /** @param adminAddress where it is served, for {@code GET /v1/nodes/self} */
     AdminApi(
             ActorSystem<?> system,
-            AdminPorts ports,
+            AdminServices ports,
             AdminListenerSettings listening,
             AdminAddress adminAddress,
             HealthResource health) {

@@ -76,7 +76,7 @@ public final class AdminServer {
     }
 
     /** Serves everything from now on. */
-    public void open(AdminPorts ports) {
+    public void open(AdminServices ports) {
         health.open(ports);
         api = new AdminApi(system, ports, listening, address, health);
     }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterResource {
     private static final long REVISIONS_BOUND_MILLIS = 3000;
 
-    private final AdminPorts ports;
+    private final AdminServices ports;
 
-    ClusterResource(AdminPorts ports) {
+    ClusterResource(AdminServices ports) {
         this.ports = ports;
     }
 

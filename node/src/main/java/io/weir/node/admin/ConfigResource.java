@@ -40,7 +40,7 @@ final class ConfigResource {
     private final Executor blocking;
 
     /** @param blocking parses and renders configurations, which is slow for large ones */
-    ConfigResource(ActorSystem<?> system, AdminPorts ports, Executor blocking) {
+    ConfigResource(ActorSystem<?> system, AdminServices ports, Executor blocking) {
         this.system = system;
         this.desk = ports.config();
         this.cluster = ports.cluster();

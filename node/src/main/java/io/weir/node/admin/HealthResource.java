@@ -28,7 +28,7 @@ final class HealthResource {
     private final ActorSystem<?> system;
     private final HealthChecks checks;
     private final Lifecycle lifecycle;
-    private volatile @Nullable AdminPorts ports;
+    private volatile @Nullable AdminServices ports;
 
     HealthResource(ActorSystem<?> system, Lifecycle lifecycle) {
         this.system = system;
@@ -39,7 +39,7 @@ final class HealthResource {
     }
 
     /** Called once the node is a member and its services are available. */
-    void open(AdminPorts opened) {
+    void open(AdminServices opened) {
         ports = opened;
     }
 
@@ -83,7 +83,7 @@ final class HealthResource {
     }
 
     CompletionStage<HttpResponse> ready() {
-        AdminPorts opened = ports;
+        AdminServices opened = ports;
         List<String> own = ownMissing(opened);
         if (opened == null || !lifecycle.isServing()) {
             return CompletableFuture.completedFuture(answer(own));
@@ -97,11 +97,11 @@ final class HealthResource {
 
     /** The gateway's own conditions: a live configuration, bound listeners, membership. */
     boolean isReady() {
-        AdminPorts opened = ports;
+        AdminServices opened = ports;
         return opened != null && opened.cluster().up() && ownMissing(opened).isEmpty();
     }
 
-    private List<String> ownMissing(@Nullable AdminPorts opened) {
+    private List<String> ownMissing(@Nullable AdminServices opened) {
         List<String> missing = new ArrayList<>();
         lifecycle.pending().ifPresent(missing::add);
         if (opened == null || !missing.isEmpty()) {
@@ -122,7 +122,7 @@ final class HealthResource {
         return missing;
     }
 
-    private static void addConfiguration(AdminPorts opened, List<String> missing) {
+    private static void addConfiguration(AdminServices opened, List<String> missing) {
         ConfigDesk config = opened.config();
         long revision = config.live().revision();
         if (config.ready() && revision > 0) {
@@ -150,7 +150,7 @@ final class HealthResource {
 
     private HttpResponse answer(List<String> missing) {
         boolean good = missing.isEmpty();
-        AdminPorts opened = ports;
+        AdminServices opened = ports;
         boolean isolated = opened != null && opened.cluster().isolated();
         return Answers.json(good ? 200 : 503, new ReadyReport(good, missing, isolated));
     }

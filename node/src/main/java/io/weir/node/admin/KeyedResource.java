@@ -23,9 +23,9 @@ final class KeyedResource {
     private static final int MAX_SESSIONS = 1000;
     private static final int USUAL_SESSIONS = 100;
 
-    private final AdminPorts ports;
+    private final AdminServices ports;
 
-    KeyedResource(AdminPorts ports) {
+    KeyedResource(AdminServices ports) {
         this.ports = ports;
     }
 

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
-import io.weir.node.admin.AdminPorts.NodeFacts;
 import io.weir.node.admin.AdminServer.AdminAddress;
+import io.weir.node.admin.AdminServices.NodeFacts;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.admin.NodeReport;
 import java.time.Duration;
@@ -12,12 +12,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code /v1/nodes/self} and {@code /metrics}: this node alone. */
 final class NodeResource {
-    private final AdminPorts ports;
+    private final AdminServices ports;
     private final HealthResource health;
     private final AdminAddress adminAddress;
     private final Executor blocking;
 
-    NodeResource(AdminPorts ports, HealthResource health, AdminAddress adminAddress, Executor blocking) {
+    NodeResource(AdminServices ports, HealthResource health, AdminAddress adminAddress, Executor blocking) {
         this.ports = ports;
         this.health = health;
         this.adminAddress = adminAddress;

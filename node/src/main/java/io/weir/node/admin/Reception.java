@@ -25,12 +25,12 @@ final class Reception {
     private static final Logger LOG = LoggerFactory.getLogger(Reception.class);
 
     private final ActorSystem<?> system;
-    private final AdminPorts ports;
+    private final AdminServices ports;
     private final Callers callers;
     private final Resources resources;
     private final OwnHosts hosts;
 
-    Reception(ActorSystem<?> system, AdminPorts ports, OwnHosts hosts, Callers callers, Resources resources) {
+    Reception(ActorSystem<?> system, AdminServices ports, OwnHosts hosts, Callers callers, Resources resources) {
         this.system = system;
         this.ports = ports;
         this.hosts = hosts;

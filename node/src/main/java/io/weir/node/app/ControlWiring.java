@@ -6,9 +6,9 @@ import io.weir.config.model.EnumNames;
 import io.weir.config.model.Policy;
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.config.parse.Configuration;
-import io.weir.node.admin.AdminPorts;
-import io.weir.node.admin.AdminPorts.NodeFacts;
 import io.weir.node.admin.AdminServer;
+import io.weir.node.admin.AdminServices;
+import io.weir.node.admin.AdminServices.NodeFacts;
 import io.weir.node.app.Main.Version;
 import io.weir.node.control.access.ClusterTokens;
 import io.weir.node.control.acme.AcmeOrders;
@@ -188,7 +188,7 @@ final class ControlWiring {
                 () -> dataPlane.listening().size()
                         == snapshots.current().listeners().size(),
                 limits::isPlaced);
-        AdminPorts ports = new AdminPorts(
+        AdminServices ports = new AdminServices(
                 facts,
                 membership.view(),
                 config,

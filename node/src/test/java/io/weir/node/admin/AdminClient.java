@@ -38,7 +38,7 @@ final class AdminClient implements AutoCloseable {
     }
 
     /** The admin API of a node that has started. */
-    static AdminServer serve(ActorSystem<?> system, AdminPorts ports, AdminListenerSettings listening) {
+    static AdminServer serve(ActorSystem<?> system, AdminServices ports, AdminListenerSettings listening) {
         Lifecycle lifecycle = new Lifecycle();
         AdminServer server = AdminServer.bind(system, listening, lifecycle)
                 .toCompletableFuture()

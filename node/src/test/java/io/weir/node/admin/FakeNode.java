@@ -4,7 +4,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
-import io.weir.node.admin.AdminPorts.NodeFacts;
+import io.weir.node.admin.AdminServices.NodeFacts;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
@@ -79,7 +79,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
         live = new Live(12, Sha256.hex(DOCUMENT), Configuration.of(DOCUMENT));
     }
 
-    AdminPorts ports() {
+    AdminServices ports() {
         NodeFacts facts = new NodeFacts(
                 "node-1",
                 "0.1.0",
@@ -90,7 +90,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
                 () -> List.of(new NodeReport.Listener("public", "127.0.0.1:8080")),
                 () -> listening,
                 () -> limitsPlaced);
-        return new AdminPorts(
+        return new AdminServices(
                 facts,
                 this,
                 this,

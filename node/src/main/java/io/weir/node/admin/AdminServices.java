@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  *
  * @param metrics this node's metrics in Prometheus text format; may take a few milliseconds
  */
-public record AdminPorts(
+public record AdminServices(
         NodeFacts node,
         ClusterView cluster,
         ConfigDesk config,
