@@ -24,7 +24,7 @@ final class AdminApi {
     private static final String UNDRAIN = "/v1/upstreams/{upstream}/endpoints/{endpoint}/undrain";
     private static final String CERTIFICATE = "/v1/certificates/{name}";
 
-    private final Reception reception;
+    private final Reception handler;
     private final Resources resources = new Resources();
     private final Callers callers;
 
@@ -46,18 +46,18 @@ final class AdminApi {
         TokenResource tokens = new TokenResource(system, ports.tokens(), ports.cluster());
         CertificateResource certificates = new CertificateResource(system, ports.certificates(), ports.config());
         resources
-                .addOpen(HealthResource.LIVE, "liveness check", call -> health.live())
-                .addOpen(
+                .addPublic(HealthResource.LIVE, "liveness check", call -> health.live())
+                .addPublic(
                         HealthResource.READY,
                         "readiness check, with the conditions not yet met",
                         call -> health.ready())
-                .addOpen("/v1/openapi.json", "this OpenAPI description", new OpenApiResource()::get)
+                .addPublic("/v1/openapi.json", "this OpenAPI description", new OpenApiResource()::get)
                 .add("GET", "/metrics", VIEWER, "this node's metrics in Prometheus' text format", node::metrics)
                 .add("GET", "/v1/cluster", VIEWER, "the cluster members and their state", cluster::get)
                 .add("DELETE", CUT_OFF, OPERATOR, "confirms that a cut-off node has stopped", cluster::forget)
                 .add("GET", "/v1/nodes/self", VIEWER, "this node", node::self)
                 .add("GET", "/v1/config", VIEWER, "the live configuration", config::get)
-                .addReading(
+                .addWithBody(
                         "PUT", "/v1/config", ADMIN, "replaces the configuration on all nodes or on none", config::put)
                 .add("GET", "/v1/config/schema", VIEWER, "the JSON Schema of configurations", config::schema)
                 .add("GET", "/v1/config/revisions", VIEWER, "earlier revisions stored on this node", config::revisions)
@@ -75,14 +75,14 @@ final class AdminApi {
                 .add("GET", "/v1/limits", VIEWER, "one bucket of a limit", keyed::limit)
                 .add("GET", "/v1/sessions", VIEWER, "learned sessions of an upstream", keyed::sessions)
                 .add("GET", "/v1/revocations", VIEWER, "lists revocations", revocations::list)
-                .addReading(
+                .addWithBody(
                         "POST", "/v1/revocations", OPERATOR, "revokes a credential on all nodes", revocations::revoke)
                 .add("DELETE", "/v1/revocations/{id}", OPERATOR, "removes a revocation", revocations::restore)
                 .add("GET", "/v1/cache", VIEWER, "cache statistics of this node", cache::get)
                 .add("GET", "/v1/cache/lookup", VIEWER, "this node's cache entries for a URL", cache::lookup)
                 .add("DELETE", "/v1/cache", OPERATOR, "purges cached responses on all nodes", cache::purge)
                 .add("GET", "/v1/tokens", ADMIN, "lists admin tokens", tokens::list)
-                .addReading(
+                .addWithBody(
                         "POST",
                         "/v1/tokens",
                         ADMIN,
@@ -92,14 +92,14 @@ final class AdminApi {
                 .add("GET", "/v1/audit", VIEWER, "the audit log", new AuditResource(ports.audit())::get)
                 .add("GET", "/v1/certificates", VIEWER, "lists certificates, without their keys", certificates::list)
                 .add("GET", CERTIFICATE, VIEWER, "one of them", certificates::get)
-                .addReading("PUT", CERTIFICATE, ADMIN, "uploads a certificate to all nodes", certificates::put)
+                .addWithBody("PUT", CERTIFICATE, ADMIN, "uploads a certificate to all nodes", certificates::put)
                 .add("DELETE", CERTIFICATE, ADMIN, "deletes an uploaded certificate", certificates::delete)
                 .add("POST", CERTIFICATE + "/order", ADMIN, "renews a certificate with ACME", certificates::order);
         Guesses guesses = new Guesses(ports.limiters(), system.executionContext());
         callers = new Callers(ports.tokens(), ports.issuer(), guesses, listening);
         OwnHosts hosts = new OwnHosts(
                 listening.address(), listening.hosts(), listening.tls().isPresent());
-        reception = new Reception(system, ports, hosts, callers, resources);
+        handler = new Reception(system, ports, hosts, callers, resources);
     }
 
     /** Number of requests with invalid credentials. */
@@ -113,7 +113,7 @@ final class AdminApi {
 
     /** Never completes exceptionally. */
     CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return reception.handle(request);
+        return handler.handle(request);
     }
 
     /** {@code /v1/openapi.json}: the OpenAPI 3.1 description. It is not generated; a test compares it with the endpoint table. */

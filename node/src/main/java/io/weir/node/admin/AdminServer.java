@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #open} was called. Coordinated shutdown closes it after in-flight requests finish.
  */
 public final class AdminServer {
-    private static final Duration FAREWELL = Duration.ofSeconds(2);
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
 
     /** Longer than reading a large document, staging it everywhere and activating it may take. */
-    private static final scala.concurrent.duration.FiniteDuration ANSWER_BOUND =
+    private static final scala.concurrent.duration.FiniteDuration REQUEST_TIMEOUT =
             scala.concurrent.duration.FiniteDuration.apply(90, TimeUnit.SECONDS);
 
     private final ActorSystem<?> system;
@@ -100,7 +100,7 @@ public final class AdminServer {
             if (bound == null) {
                 throw new CompletionException(cannotBind(what, wanted, setting, failure));
             }
-            bound.addToCoordinatedShutdown(FAREWELL, system);
+            bound.addToCoordinatedShutdown(SHUTDOWN_GRACE, system);
             return bound;
         });
     }
@@ -117,7 +117,7 @@ public final class AdminServer {
                 // Health checks in HTTP/1.0 have no Host. Everything else still requires one of the API's own.
                 .withDefaultHostHeader(Host.create("localhost"))
                 .withParsingErrorHandler(MalformedRequests.class.getName())
-                .withTimeouts(settings.getTimeouts().withRequestTimeout(ANSWER_BOUND));
+                .withTimeouts(settings.getTimeouts().withRequestTimeout(REQUEST_TIMEOUT));
     }
 
     private static BindException cannotBind(String what, HostPort address, String setting, Throwable failure) {
@@ -149,7 +149,7 @@ public final class AdminServer {
 
     /** Stops listening and gives in-flight requests 2 s to finish. */
     public CompletionStage<Done> stop() {
-        return binding.thenCompose(bound -> bound.terminate(FAREWELL)).thenApply(ended -> Done.getInstance());
+        return binding.thenCompose(bound -> bound.terminate(SHUTDOWN_GRACE)).thenApply(ended -> Done.getInstance());
     }
 
     /** Where the admin API is served; known once it is bound. Thread-safe. */

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param metrics this node's metrics in Prometheus text format; may take a few milliseconds
  */
 public record AdminServices(
-        NodeFacts node,
+        NodeInfo node,
         ClusterView cluster,
         ConfigDesk config,
         HealthDesk health,
@@ -50,7 +50,7 @@ public record AdminServices(
      * @param listening whether all configured listeners are bound
      * @param limitsPlaced whether all configured rate limits have owners
      */
-    public record NodeFacts(
+    public record NodeInfo(
             String name,
             String version,
             String profile,

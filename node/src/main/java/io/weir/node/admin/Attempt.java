@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.admin.Call.Caller;
+import io.weir.node.admin.Call.AdminCaller;
 import io.weir.node.state.AuditLog;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +13,9 @@ final class Attempt {
     private final String resource;
     private final String address;
     private final long before;
-    private Optional<Caller> caller = Optional.empty();
+    private Optional<AdminCaller> caller = Optional.empty();
     private String holder = "";
-    private boolean noted;
+    private boolean audited;
     private String problem = "";
     private List<String> changes = List.of();
 
@@ -28,7 +28,7 @@ final class Attempt {
         this.before = before;
     }
 
-    void by(Caller known) {
+    void by(AdminCaller known) {
         caller = Optional.of(known);
     }
 
@@ -38,12 +38,12 @@ final class Attempt {
     }
 
     /** Marks the request for the audit log, whatever its outcome. */
-    void note() {
-        noted = true;
+    void markAudited() {
+        audited = true;
     }
 
-    boolean isNoted() {
-        return noted;
+    boolean isAudited() {
+        return audited;
     }
 
     /** @param lines what changed */
@@ -52,14 +52,14 @@ final class Attempt {
     }
 
     /** @param type {@code urn:weir:problem:NAME} */
-    void refused(String type) {
+    void rejected(String type) {
         problem = type.substring(type.lastIndexOf(':') + 1);
     }
 
     /** @param after the live revision */
     AuditLog.Event event(int outcome, long after) {
         return new AuditLog.Event(
-                caller.map(Caller::name).orElse(holder),
+                caller.map(AdminCaller::name).orElse(holder),
                 caller.map(known -> known.role().word()).orElse(""),
                 address,
                 method,

@@ -100,7 +100,7 @@ final class CacheResource {
     }
 
     private static Optional<String> address(Call call, String name) {
-        return call.query(name).map(text -> StoredAddress.of(text)
+        return call.query(name).map(text -> CacheUrl.of(text)
                 .orElseThrow(() ->
                         Refusal.badRequest(name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
     }
@@ -162,10 +162,10 @@ final class CacheResource {
      * Normalizes a URL as the gateway does for requests, so that purging {@code /caf\u00e9/../a} or a URL with the
      * default port matches the cached entry.
      */
-    private static final class StoredAddress {
+    private static final class CacheUrl {
         private static final int MAX_LENGTH = 1024;
 
-        private StoredAddress() {}
+        private CacheUrl() {}
 
         /** Empty if the text is not a valid request URL. */
         static Optional<String> of(String text) {

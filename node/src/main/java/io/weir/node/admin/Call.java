@@ -13,7 +13,7 @@ import org.apache.pekko.japi.Pair;
  *
  * @param path the decoded path parameters
  */
-record Call(HttpRequest request, Map<String, String> path, Caller caller, Attempt attempt) {
+record Call(HttpRequest request, Map<String, String> path, AdminCaller caller, Attempt attempt) {
     /** The named path parameter, which is always present. */
     String segment(String name) {
         return path.getOrDefault(name, "");
@@ -87,8 +87,8 @@ record Call(HttpRequest request, Map<String, String> path, Caller caller, Attemp
      * @param name of the token, certificate or subject; recorded in the history and the audit log
      * @param address the client address, without port
      */
-    record Caller(String name, AdminRole role, String address) {
+    record AdminCaller(String name, AdminRole role, String address) {
         /** The caller of endpoints that need no authentication. */
-        static final Caller ANYBODY = new Caller("", AdminRole.VIEWER, "");
+        static final AdminCaller ANONYMOUS = new AdminCaller("", AdminRole.VIEWER, "");
     }
 }

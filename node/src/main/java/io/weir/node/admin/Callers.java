@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.formation.NodeSettings.AdminClients;
-import io.weir.node.admin.Call.Caller;
+import io.weir.node.admin.Call.AdminCaller;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
@@ -32,14 +32,14 @@ import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 /** Authenticates admin requests. Thread-safe. */
 final class Callers {
     /** Prefix for OIDC subjects. No token or certificate name has it. */
-    private static final String ISSUED = "oidc:";
+    private static final String OIDC_PREFIX = "oidc:";
 
     private static final String BEARER = "Bearer ";
 
     private final AdminToken nodeToken;
     private final AdminTokens tokens;
     private final AdminIssuer issuer;
-    private final Guesses guesses;
+    private final Guesses failedLogins;
     private final CertificateRoles certificates;
     private final boolean certificateRequired;
     private final LongAdder wrong = new LongAdder();
@@ -48,7 +48,7 @@ final class Callers {
         this.nodeToken = listening.token();
         this.tokens = tokens;
         this.issuer = issuer;
-        this.guesses = guesses;
+        this.failedLogins = guesses;
         this.certificates = new CertificateRoles(listening.clients());
         this.certificateRequired = listening.certificateRequired();
     }
@@ -61,30 +61,30 @@ final class Callers {
      * @throws Refusal 403 if a certificate is missing or the holder has no role; 401 if unauthenticated; 429 after too
      *     many invalid credentials from the address; 503 while the issuer's keys are unavailable
      */
-    CompletionStage<Caller> of(HttpRequest request, Attempt attempt) {
+    CompletionStage<AdminCaller> authenticate(HttpRequest request, Attempt attempt) {
         String said =
                 request.getHeader("Authorization").map(field -> field.value()).orElse("");
-        Optional<X509Certificate> shown = CertificateRoles.shown(request);
+        Optional<X509Certificate> shown = CertificateRoles.presented(request);
         if (certificateRequired && shown.isEmpty()) {
-            throw CallerRefusals.certificateNeeded();
+            throw Errors.certificateNeeded();
         }
         if (said.isEmpty()) {
-            Optional<Caller> caller = shown.flatMap(certificate -> certificates.of(certificate, textOf(request)));
+            Optional<AdminCaller> caller = shown.flatMap(certificate -> certificates.of(certificate, textOf(request)));
             if (caller.isEmpty() && shown.isPresent()) {
-                attempt.note();
+                attempt.markAudited();
             }
-            return CompletableFuture.completedFuture(caller.orElseThrow(() -> CallerRefusals.unknown(false)));
+            return CompletableFuture.completedFuture(caller.orElseThrow(() -> Errors.unknown(false)));
         }
         String key = addressOf(request).map(Guesses::key).orElse("");
-        long pause = guesses.pause(key, System.nanoTime());
+        long pause = failedLogins.blockedNanos(key, System.nanoTime());
         if (pause > 0) {
-            throw CallerRefusals.tooManyGuesses(pause);
+            throw Errors.tooManyGuesses(pause);
         }
         if (!said.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             throw wrong(key, attempt, false);
         }
         String secret = said.substring(BEARER.length()).strip();
-        Optional<Caller> holder = holder(secret, textOf(request));
+        Optional<AdminCaller> holder = holder(secret, textOf(request));
         if (holder.isEmpty()) {
             tokens.expired(secret, Instant.now()).ifPresent(token -> attempt.from(token.name()));
         }
@@ -93,26 +93,26 @@ final class Callers {
                 : issuer.holder(secret).thenApply(answer -> issued(answer, key, textOf(request), attempt));
     }
 
-    private Caller issued(AdminIssuer.Answer answer, String key, String address, Attempt attempt) {
+    private AdminCaller issued(AdminIssuer.Answer answer, String key, String address, Attempt attempt) {
         if (answer instanceof AdminIssuer.Answer.Holder holder) {
-            return new Caller(ISSUED + holder.name(), holder.role(), address);
+            return new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
         }
         if (answer instanceof AdminIssuer.Answer.Unknown) {
-            throw CallerRefusals.issuerUnavailable();
+            throw Errors.issuerUnavailable();
         }
         if (answer instanceof AdminIssuer.Answer.NoRole holder) {
-            attempt.from(ISSUED + holder.name());
-            attempt.note();
-            throw CallerRefusals.noRole(ISSUED + holder.name());
+            attempt.from(OIDC_PREFIX + holder.name());
+            attempt.markAudited();
+            throw Errors.noRole(OIDC_PREFIX + holder.name());
         }
         throw wrong(key, attempt, true);
     }
 
     private Refusal wrong(String key, Attempt attempt, boolean bearer) {
-        guesses.wrong(key, System.nanoTime());
+        failedLogins.recordFailure(key, System.nanoTime());
         wrong.increment();
-        attempt.note();
-        return CallerRefusals.unknown(bearer);
+        attempt.markAudited();
+        return Errors.unknown(bearer);
     }
 
     /** Number of requests with invalid credentials. */
@@ -120,11 +120,11 @@ final class Callers {
         return wrong.sum();
     }
 
-    private Optional<Caller> holder(String secret, String address) {
+    private Optional<AdminCaller> holder(String secret, String address) {
         return tokens.find(secret, Instant.now())
-                .map(token -> new Caller(token.name(), token.role(), address))
+                .map(token -> new AdminCaller(token.name(), token.role(), address))
                 .or(() -> nodeToken.matches(secret)
-                        ? Optional.of(new Caller(AdminTokens.NODE_HOLDER, AdminRole.ADMIN, address))
+                        ? Optional.of(new AdminCaller(AdminTokens.NODE_HOLDER, AdminRole.ADMIN, address))
                         : Optional.empty());
     }
 
@@ -138,8 +138,8 @@ final class Callers {
     }
 
     /** Authentication and authorization errors. */
-    private static final class CallerRefusals {
-        private CallerRefusals() {}
+    private static final class Errors {
+        private Errors() {}
 
         static Refusal certificateNeeded() {
             return Refusal.of(
@@ -206,7 +206,7 @@ final class Callers {
         }
 
         /** The verified certificate of the request's connection. */
-        static Optional<X509Certificate> shown(HttpRequest request) {
+        static Optional<X509Certificate> presented(HttpRequest request) {
             return request.getAttribute(AttributeKeys.sslSession).flatMap(CertificateRoles::leaf);
         }
 
@@ -222,15 +222,16 @@ final class Callers {
         }
 
         /** Identifies the caller by the certificate name with the highest role. */
-        Optional<Caller> of(X509Certificate certificate, String address) {
+        Optional<AdminCaller> of(X509Certificate certificate, String address) {
             Set<String> names = names(certificate);
             return first(names, admins, AdminRole.ADMIN, address)
                     .or(() -> first(names, operators, AdminRole.OPERATOR, address))
                     .or(() -> first(names, viewers, AdminRole.VIEWER, address));
         }
 
-        private static Optional<Caller> first(Set<String> names, Set<String> known, AdminRole role, String address) {
-            return names.stream().filter(known::contains).findFirst().map(name -> new Caller(name, role, address));
+        private static Optional<AdminCaller> first(
+                Set<String> names, Set<String> known, AdminRole role, String address) {
+            return names.stream().filter(known::contains).findFirst().map(name -> new AdminCaller(name, role, address));
         }
 
         /** Alternative names, then the distinguished name (RFC 2253), in lower case. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cluster}. */
 final class ClusterResource {
-    private static final long REVISIONS_BOUND_MILLIS = 3000;
+    private static final long REVISIONS_TIMEOUT_MILLIS = 3000;
 
     private final AdminServices ports;
 
@@ -29,7 +29,7 @@ final class ClusterResource {
                 .revisions()
                 .thenApply(Map::copyOf)
                 .toCompletableFuture()
-                .completeOnTimeout(Map.of(), REVISIONS_BOUND_MILLIS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(Map.of(), REVISIONS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Map.of())
                 .thenCombine(
                         ports.cluster().cutOff(), (revisions, cutOff) -> Answers.json(200, report(revisions, cutOff)));

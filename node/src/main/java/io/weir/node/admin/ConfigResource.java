@@ -52,7 +52,7 @@ final class ConfigResource {
         call.allowQuery();
         ConfigDesk.Live live = live(desk);
         DocumentForm form =
-                DocumentForm.wanted(call.request(), live.configuration().text());
+                DocumentForm.negotiate(call.request(), live.configuration().text());
         if (EntityTags.has(call.header("If-None-Match"), live.revision())) {
             return CompletableFuture.completedFuture(
                     tagged(HttpResponse.create().withStatus(304), live.revision()));
@@ -122,7 +122,7 @@ final class ConfigResource {
                                     "not-found",
                                     "This node does not have that revision",
                                     "GET /v1/config/revisions lists those that it has."))));
-                            return shown(text, DocumentForm.wanted(call.request(), text), call);
+                            return shown(text, DocumentForm.negotiate(call.request(), text), call);
                         },
                         blocking);
     }
@@ -131,7 +131,7 @@ final class ConfigResource {
         call.allowQuery("dry-run");
         boolean dryRun = call.flag("dry-run");
         OptionalLong ifMatch = EntityTags.ifMatch(call.header("If-Match"));
-        DocumentForm form = DocumentForm.sent(call.request());
+        DocumentForm form = DocumentForm.ofRequest(call.request());
         return DocumentBody.read(call.request(), system)
                 .thenApplyAsync(text -> read(text, form), blocking)
                 .thenCompose(configuration -> propose(configuration, ifMatch, dryRun, call)

@@ -27,7 +27,7 @@ enum DocumentForm {
     }
 
     /** The format of the request body. */
-    static DocumentForm sent(HttpRequest request) {
+    static DocumentForm ofRequest(HttpRequest request) {
         String type = request.entity().getContentType().mediaType().toString().toLowerCase(Locale.ROOT);
         for (DocumentForm form : values()) {
             if (form.mediaTypes.contains(type)) {
@@ -47,7 +47,7 @@ enum DocumentForm {
     }
 
     /** The client's preferred format. Defaults to the text's own, or to YAML for single-line JSON, which is hard to read. */
-    static DocumentForm wanted(HttpRequest request, String text) {
+    static DocumentForm negotiate(HttpRequest request, String text) {
         DocumentForm usual = text.indexOf('\n') < 0 ? YAML : of(text);
         if (request.getHeader(Accept.class).isEmpty()) {
             return usual;

@@ -48,7 +48,7 @@ final class Guesses {
     }
 
     /** Nanoseconds for which the key remains blocked; 0 if it is not. */
-    long pause(String key, long nowNanos) {
+    long blockedNanos(String key, long nowNanos) {
         Long until = untilNanos.get(key);
         if (until == null) {
             return 0;
@@ -60,7 +60,7 @@ final class Guesses {
         return 0;
     }
 
-    void wrong(String key, long nowNanos) {
+    void recordFailure(String key, long nowNanos) {
         byte[] bytes = HexFormat.of().parseHex(key);
         LimitAnswer answer = new LimitAnswer();
         Limiter.Admission admission = limiter.admit(bytes, 0, bytes.length, nowNanos, answer);

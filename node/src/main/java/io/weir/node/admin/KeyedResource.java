@@ -60,7 +60,7 @@ final class KeyedResource {
                         "upstream", "There is no upstream \"" + upstream + "\".", "a name of GET /v1/upstreams"));
         return ports.sessions()
                 .sessions(upstream, most)
-                .thenApply(view -> Answers.json(200, ShownSessions.of(known, view)));
+                .thenApply(view -> Answers.json(200, RedactedSessions.of(known, view)));
     }
 
     /** Converts a key entered by an operator to the bytes that requests are counted under. */
@@ -98,13 +98,13 @@ final class KeyedResource {
      * Redacts learned sessions. A key from a header or query parameter is often enough to impersonate the client, so
      * only a prefix of its SHA-256 is shown.
      */
-    private static final class ShownSessions {
+    private static final class RedactedSessions {
         private static final int DIGEST_BYTES = 8;
 
         /** Nodes store only the digest of a long key. */
         private static final Pattern LONG_KEY = Pattern.compile("sha256:[0-9a-f]{64}");
 
-        private ShownSessions() {}
+        private RedactedSessions() {}
 
         static SessionsView of(Upstream upstream, SessionsView whole) {
             boolean plain = upstream.sticky().orElse(null) instanceof Sticky.Learned learned

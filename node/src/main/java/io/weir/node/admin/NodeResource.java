@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.node.admin.AdminServer.AdminAddress;
-import io.weir.node.admin.AdminServices.NodeFacts;
+import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.admin.NodeReport;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class NodeResource {
 
     CompletionStage<HttpResponse> self(Call call) {
         call.allowQuery();
-        NodeFacts node = ports.node();
+        NodeInfo node = ports.node();
         String clusterAddress = ports.cluster().members().stream()
                 .filter(ClusterView.Node::self)
                 .map(ClusterView.Node::address)

@@ -26,10 +26,10 @@ final class OwnHosts {
 
     /** @param hosts the configured host names */
     OwnHosts(HostPort address, Iterable<String> hosts, boolean tls) {
-        this.address = bare(address.host());
+        this.address = normalize(address.host());
         this.wildcard = this.address.equals("0.0.0.0") || this.address.equals("::");
         this.configured = java.util.stream.StreamSupport.stream(hosts.spliterator(), false)
-                .map(OwnHosts::bare)
+                .map(OwnHosts::normalize)
                 .collect(Collectors.toUnmodifiableSet());
         this.scheme = tls ? "https" : "http";
     }
@@ -37,7 +37,7 @@ final class OwnHosts {
     /** @throws Refusal 421 for a foreign host, 403 for a cross-origin change */
     void check(HttpRequest request) {
         Optional<Host> host = request.getHeader(Host.class);
-        String name = host.map(said -> bare(said.host().address())).orElse("");
+        String name = host.map(said -> normalize(said.host().address())).orElse("");
         if (!isOwn(name)) {
             Problem problem =
                     new Problem(421, "wrong-host", "Unknown host", "The Host header is not a name of the admin API.");
@@ -55,10 +55,10 @@ final class OwnHosts {
         return LOOPBACK.contains(name)
                 || name.equals(address)
                 || configured.contains(name)
-                || wildcard && isFigures(name);
+                || wildcard && isIpLiteral(name);
     }
 
-    private static boolean isFigures(String name) {
+    private static boolean isIpLiteral(String name) {
         return name.indexOf(':') >= 0 && name.chars().allMatch(c -> Character.digit(c, 16) >= 0 || c == ':' || c == '.')
                 || name.matches("\\d{1,3}(\\.\\d{1,3}){3}");
     }
@@ -84,7 +84,7 @@ final class OwnHosts {
             URI uri = new URI(origin);
             return scheme.equals(uri.getScheme())
                     && uri.getHost() != null
-                    && bare(uri.getHost()).equals(host)
+                    && normalize(uri.getHost()).equals(host)
                     && effective(uri.getPort()) == effective(port);
         } catch (URISyntaxException e) {
             return false;
@@ -100,7 +100,7 @@ final class OwnHosts {
     }
 
     /** Lower case, without the brackets of IPv6 and without a last dot. */
-    private static String bare(String host) {
+    private static String normalize(String host) {
         String lower = host.toLowerCase(Locale.ROOT);
         String open = lower.startsWith("[") && lower.endsWith("]") ? lower.substring(1, lower.length() - 1) : lower;
         return open.endsWith(".") ? open.substring(0, open.length() - 1) : open;

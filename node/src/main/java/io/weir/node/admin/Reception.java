@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.admin.Call.Caller;
+import io.weir.node.admin.Call.AdminCaller;
 import io.weir.node.admin.Resources.Resource;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;
@@ -43,20 +43,20 @@ final class Reception {
         Attempt attempt =
                 new Attempt(request.method().value(), resourceOf(request), Callers.textOf(request), liveRevision());
         return begin(request, attempt)
-                .handle((answer, failure) -> answer == null ? refused(request, failure, attempt) : answer)
+                .handle((answer, failure) -> answer == null ? errorResponse(request, failure, attempt) : answer)
                 .thenCompose(answer ->
-                        attempt.isNoted() ? noted(attempt, answer) : CompletableFuture.completedFuture(answer));
+                        attempt.isAudited() ? audit(attempt, answer) : CompletableFuture.completedFuture(answer));
     }
 
     private CompletionStage<HttpResponse> begin(HttpRequest request, Attempt attempt) {
         try {
-            return answer(request, attempt);
+            return dispatch(request, attempt);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request, Attempt attempt) {
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request, Attempt attempt) {
         List<String> segments = new ArrayList<>();
         request.getUri().pathSegments().forEach(segments::add);
         Resources.Found found = resources.find(request.method().value(), segments);
@@ -66,12 +66,12 @@ final class Reception {
             request.discardEntityBytes(system);
         }
         if (resource != null && resource.role().isEmpty()) {
-            return resource.handler().handle(new Call(request, found.path(), Caller.ANYBODY, attempt));
+            return resource.handler().handle(new Call(request, found.path(), AdminCaller.ANONYMOUS, attempt));
         }
         hosts.check(request);
         return currentTokens()
-                .thenCompose(current -> callers.of(request, attempt))
-                .thenCompose(caller -> answer(request, found, caller, attempt));
+                .thenCompose(current -> callers.authenticate(request, attempt))
+                .thenCompose(caller -> dispatch(request, found, caller, attempt));
     }
 
     /** After an absence the node might accept a revoked token, so it synchronizes first. */
@@ -92,8 +92,8 @@ final class Reception {
         return told;
     }
 
-    private CompletionStage<HttpResponse> answer(
-            HttpRequest request, Resources.Found found, Caller caller, Attempt attempt) {
+    private CompletionStage<HttpResponse> dispatch(
+            HttpRequest request, Resources.Found found, AdminCaller caller, Attempt attempt) {
         attempt.by(caller);
         Resource resource = found.resource();
         if (resource == null) {
@@ -101,16 +101,16 @@ final class Reception {
         }
         AdminRole needed = resource.role().orElse(AdminRole.ADMIN);
         if (!caller.role().mayDo(needed)) {
-            attempt.note();
+            attempt.markAudited();
             throw roleNeeded(caller, needed);
         }
         if (resource.changes()) {
-            attempt.note();
+            attempt.markAudited();
         }
         return resource.handler().handle(new Call(request, found.path(), caller, attempt));
     }
 
-    private CompletionStage<HttpResponse> noted(Attempt attempt, HttpResponse answer) {
+    private CompletionStage<HttpResponse> audit(Attempt attempt, HttpResponse answer) {
         AuditLog.Event event = attempt.event(answer.status().intValue(), liveRevision());
         // Every node logs a new revision separately; dry runs are not logged.
         boolean isRevision = event.resource().startsWith("/v1/config") && event.outcome() < 400;
@@ -149,7 +149,7 @@ final class Reception {
         return new Refusal(ProblemReport.of(problem).at("method", allowed), Answers.header("Allow", allowed));
     }
 
-    private static Refusal roleNeeded(Caller caller, AdminRole needed) {
+    private static Refusal roleNeeded(AdminCaller caller, AdminRole needed) {
         Problem problem = new Problem(
                 403,
                 "role-needed",
@@ -158,12 +158,12 @@ final class Reception {
         return new Refusal(ProblemReport.of(problem).at("Authorization", "a token with the role " + needed.word()));
     }
 
-    private HttpResponse refused(HttpRequest request, Throwable failure, Attempt attempt) {
+    private HttpResponse errorResponse(HttpRequest request, Throwable failure, Attempt attempt) {
         Throwable cause = failure instanceof CompletionException wrapper && wrapper.getCause() != null
                 ? wrapper.getCause()
                 : failure;
         if (cause instanceof Refusal refusal) {
-            attempt.refused(refusal.report().type());
+            attempt.rejected(refusal.report().type());
             if (refusal.report().status() != 413) {
                 // An unread body would block the connection's next request.
                 request.discardEntityBytes(system);
@@ -173,12 +173,12 @@ final class Reception {
         if (cause instanceof TimeoutException) {
             Problem problem = new Problem(
                     503, "no-answer-in-time", "The cluster did not reply in time", "Try again in a few seconds.");
-            attempt.refused(problem.type());
+            attempt.rejected(problem.type());
             return Answers.problem(ProblemReport.of(problem)).addHeader(Answers.header("Retry-After", "2"));
         }
         LOG.error("{} {} failed", request.method().value(), request.getUri().path(), cause);
         Problem problem = new Problem(500, "internal-error", "Internal error", "See the node's log for the cause.");
-        attempt.refused(problem.type());
+        attempt.rejected(problem.type());
         return Answers.problem(ProblemReport.of(problem));
     }
 }

@@ -53,13 +53,13 @@ final class Resources {
     }
 
     /** Adds an endpoint that reads its body with {@link JsonBody} or {@link DocumentBody}. */
-    Resources addReading(String method, String path, AdminRole role, String summary, Handler handler) {
+    Resources addWithBody(String method, String path, AdminRole role, String summary, Handler handler) {
         resources.add(new Resource(method, path, Optional.of(role), true, summary, handler));
         return this;
     }
 
     /** A GET that needs no token. */
-    Resources addOpen(String path, String summary, Handler handler) {
+    Resources addPublic(String path, String summary, Handler handler) {
         resources.add(new Resource("GET", path, Optional.empty(), false, summary, handler));
         return this;
     }

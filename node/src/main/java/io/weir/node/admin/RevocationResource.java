@@ -20,7 +20,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** {@code /v1/revocations}: revokes credentials on all nodes before they expire. */
 final class RevocationResource {
     /** Tokens and login sessions expire anyway; none that Weir accepts should outlive this. */
-    private static final Duration USUAL_LIFE = Duration.ofDays(90);
+    private static final Duration DEFAULT_LIFETIME = Duration.ofDays(90);
 
     private static final int MAX = 100_000;
     private static final int MAX_LISTED = 1000;
@@ -54,7 +54,7 @@ final class RevocationResource {
             Instant now = Instant.now();
             Kind kind = kind(body.text("kind", MAX_VALUE_LENGTH, KINDS));
             String value = value(kind, body);
-            Optional<Instant> expires = body.future("expires", now).or(() -> usualEnd(kind, now));
+            Optional<Instant> expires = body.future("expires", now).or(() -> defaultExpiry(kind, now));
             if (desk.count() >= MAX && desk.find(desk.idOf(kind, value)).isEmpty()) {
                 throw Refusal.of(
                         409,
@@ -112,8 +112,8 @@ final class RevocationResource {
         return hash;
     }
 
-    private static Optional<Instant> usualEnd(Kind kind, Instant now) {
-        return kind == Kind.TOKEN || kind == Kind.SESSION ? Optional.of(now.plus(USUAL_LIFE)) : Optional.empty();
+    private static Optional<Instant> defaultExpiry(Kind kind, Instant now) {
+        return kind == Kind.TOKEN || kind == Kind.SESSION ? Optional.of(now.plus(DEFAULT_LIFETIME)) : Optional.empty();
     }
 
     private static RevocationsReport.Revocation report(Revocation revocation) {

@@ -8,7 +8,7 @@ import io.weir.config.model.Upstream.Sticky;
 import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminServices;
-import io.weir.node.admin.AdminServices.NodeFacts;
+import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.app.Main.Version;
 import io.weir.node.control.access.ClusterTokens;
 import io.weir.node.control.acme.AcmeOrders;
@@ -177,7 +177,7 @@ final class ControlWiring {
         telemetry.watch(orders);
         CertificateRegister certificates = new CertificateRegister(
                 keys.certificates(), keys.kept(), orders, system.dispatchers().lookup(DispatcherSelector.blocking()));
-        NodeFacts facts = new NodeFacts(
+        NodeInfo facts = new NodeInfo(
                 settings.name(),
                 Version.text(),
                 EnumNames.of(settings.profile()),

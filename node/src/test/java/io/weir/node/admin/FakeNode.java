@@ -4,7 +4,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
-import io.weir.node.admin.AdminServices.NodeFacts;
+import io.weir.node.admin.AdminServices.NodeInfo;
 import io.weir.node.decide.health.Drain;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
@@ -80,7 +80,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
     }
 
     AdminServices ports() {
-        NodeFacts facts = new NodeFacts(
+        NodeInfo facts = new NodeInfo(
                 "node-1",
                 "0.1.0",
                 "static",
