@@ -135,7 +135,7 @@ final class AdminApi {
 
         CompletionStage<HttpResponse> get(Call call) {
             call.allowQuery();
-            return CompletableFuture.completedFuture(Answers.text(200, Answers.JSON, description));
+            return CompletableFuture.completedFuture(AdminResponses.text(200, AdminResponses.JSON, description));
         }
     }
 }

@@ -37,7 +37,7 @@ final class AuditResource {
                 most);
         String next =
                 entries.size() < most ? "" : entries.get(entries.size() - 1).id();
-        return Answers.ok(new AuditReport(entries, next));
+        return AdminResponses.ok(new AuditReport(entries, next));
     }
 
     private static String time(String text) {

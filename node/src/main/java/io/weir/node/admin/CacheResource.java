@@ -41,7 +41,7 @@ final class CacheResource {
 
     CompletionStage<HttpResponse> get(Call call) {
         call.allowQuery();
-        return Answers.ok(new CachesReport(
+        return AdminResponses.ok(new CachesReport(
                 desk.caughtUp(),
                 desk.figures().stream().map(CacheResource::report).toList()));
     }
@@ -51,7 +51,7 @@ final class CacheResource {
         call.requiredQuery("url", ADDRESS);
         String url = address(call, "url").orElseThrow();
         return CompletableFuture.supplyAsync(() -> desk.find(url, MAX_SHOWN), blocking)
-                .thenApply(found -> Answers.json(200, report(found)));
+                .thenApply(found -> AdminResponses.json(200, report(found)));
     }
 
     private StoredReport report(List<Caches.Found> found) {
@@ -119,7 +119,7 @@ final class CacheResource {
         if (!purged.spread().stored()) {
             throw Refusal.notStored();
         }
-        return Answers.json(
+        return AdminResponses.json(
                 purged.spread().everywhere() ? 200 : 202,
                 new RevocationsReport.Applied(
                         purged.id(),

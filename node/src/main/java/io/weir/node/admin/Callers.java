@@ -163,7 +163,7 @@ final class Callers {
                     "authentication-unavailable",
                     "The token cannot be verified now",
                     "The keys of weir.admin.oidc.issuer are not available.");
-            return new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", "2"));
+            return new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
         }
 
         static Refusal unknown(boolean bearer) {
@@ -175,7 +175,7 @@ final class Callers {
                     bearer ? "The token is not valid." : "The request carries no bearer token.");
             return new Refusal(
                     ProblemReport.of(problem).at("Authorization", "Bearer and a token"),
-                    Answers.header("WWW-Authenticate", challenge));
+                    AdminResponses.header("WWW-Authenticate", challenge));
         }
 
         static Refusal tooManyGuesses(long pauseNanos) {
@@ -185,7 +185,7 @@ final class Callers {
                     "too-many-guesses",
                     "Too many failed authentication attempts",
                     "Requests from this address are rejected for " + seconds + " s.");
-            return new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", Long.toString(seconds)));
+            return new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", Long.toString(seconds)));
         }
     }
 

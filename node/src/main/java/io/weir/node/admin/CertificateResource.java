@@ -39,14 +39,14 @@ final class CertificateResource {
 
     CompletionStage<HttpResponse> list(Call call) {
         call.allowQuery();
-        return Answers.ok(
+        return AdminResponses.ok(
                 new CertificatesReport(desk.list().stream().map(this::report).toList()));
     }
 
     CompletionStage<HttpResponse> get(Call call) {
         call.allowQuery();
         String name = CertificateForm.name(call);
-        return Answers.ok(report(desk.find(name).orElseThrow(() -> unknown(name))));
+        return AdminResponses.ok(report(desk.find(name).orElseThrow(() -> unknown(name))));
     }
 
     CompletionStage<HttpResponse> put(Call call) {
@@ -84,7 +84,8 @@ final class CertificateResource {
     private static HttpResponse answer(Call call, String name, String change, Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             call.attempt().changed(List.of(change));
-            return Answers.json(done.everywhere() ? 200 : 202, new CertificatesReport.Changed(name, done.everywhere()));
+            return AdminResponses.json(
+                    done.everywhere() ? 200 : 202, new CertificatesReport.Changed(name, done.everywhere()));
         }
         if (outcome instanceof Outcome.Refused refused) {
             throw Refusal.of(

@@ -32,7 +32,8 @@ final class ClusterResource {
                 .completeOnTimeout(Map.of(), REVISIONS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Map.of())
                 .thenCombine(
-                        ports.cluster().cutOff(), (revisions, cutOff) -> Answers.json(200, report(revisions, cutOff)));
+                        ports.cluster().cutOff(),
+                        (revisions, cutOff) -> AdminResponses.json(200, report(revisions, cutOff)));
     }
 
     /** A permanently lost machine never replies, so an operator must confirm that no node runs there. */

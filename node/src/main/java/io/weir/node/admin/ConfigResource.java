@@ -62,8 +62,8 @@ final class ConfigResource {
                 () -> tagged(
                                 shown(live.configuration().text(), form, call).removeHeader("Cache-Control"),
                                 live.revision())
-                        .addHeader(Answers.header("Cache-Control", "no-cache"))
-                        .addHeader(Answers.header("Vary", "Accept, Authorization")),
+                        .addHeader(AdminResponses.header("Cache-Control", "no-cache"))
+                        .addHeader(AdminResponses.header("Vary", "Accept, Authorization")),
                 blocking);
     }
 
@@ -85,21 +85,21 @@ final class ConfigResource {
         String shown = isAdmin && form == DocumentForm.of(text)
                 ? text
                 : form.copy(text, isAdmin ? ConfigText.Secrets.SHOWN : ConfigText.Secrets.HIDDEN);
-        return Answers.text(200, form == DocumentForm.JSON ? Answers.JSON : Answers.YAML, shown);
+        return AdminResponses.text(200, form == DocumentForm.JSON ? AdminResponses.JSON : AdminResponses.YAML, shown);
     }
 
     /** The configuration schema of this node's release. */
     CompletionStage<HttpResponse> schema(Call call) {
         call.allowQuery();
         return CompletableFuture.supplyAsync(
-                () -> Answers.text(200, Answers.JSON, ConfigurationSchema.text()), blocking);
+                () -> AdminResponses.text(200, AdminResponses.JSON, ConfigurationSchema.text()), blocking);
     }
 
     /** Lists the revisions retained on this node. */
     CompletionStage<HttpResponse> revisions(Call call) {
         call.allowQuery();
         return desk.history()
-                .thenApply(all -> Answers.json(
+                .thenApply(all -> AdminResponses.json(
                         200,
                         new RevisionsReport(all.stream()
                                 .map(one -> new RevisionsReport.Revision(
@@ -190,7 +190,7 @@ final class ConfigResource {
     private HttpResponse answer(
             Outcome outcome, GatewayConfig document, OptionalLong ifMatch, boolean dryRun, List<String> missing) {
         if (outcome instanceof Outcome.Accepted accepted) {
-            HttpResponse answer = Answers.json(
+            HttpResponse answer = AdminResponses.json(
                     200,
                     new ConfigReport(
                             accepted.revision(),
@@ -224,7 +224,7 @@ final class ConfigResource {
                 "not-replicated",
                 "The cluster cannot accept changes now",
                 sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.");
-        throw new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", "5"));
+        throw new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
     }
 
     private static String sentence(String reason) {
@@ -246,11 +246,11 @@ final class ConfigResource {
                 : new Problem(409, "concurrent-change", "Another request changed the configuration first", detail);
         throw new Refusal(
                 ProblemReport.of(problem).at(ifMatch.isPresent() ? "If-Match" : "", EntityTags.of(liveRevision)),
-                Answers.header("ETag", EntityTags.of(liveRevision)));
+                AdminResponses.header("ETag", EntityTags.of(liveRevision)));
     }
 
     private static HttpResponse tagged(HttpResponse answer, long revision) {
-        return answer.addHeader(Answers.header("ETag", EntityTags.of(revision)));
+        return answer.addHeader(AdminResponses.header("ETag", EntityTags.of(revision)));
     }
 
     /** Revisions as entity tags (RFC 9110 §8.8.3): revision 12 is {@code "r12"}. */

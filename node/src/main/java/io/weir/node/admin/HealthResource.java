@@ -73,9 +73,9 @@ final class HealthResource {
                 return ready();
             }
         }
-        HttpResponse answer = Answers.problem(ProblemReport.of(otherwise));
+        HttpResponse answer = AdminResponses.problem(ProblemReport.of(otherwise));
         return CompletableFuture.completedFuture(
-                otherwise.status() == 503 ? answer.addHeader(Answers.header("Retry-After", "2")) : answer);
+                otherwise.status() == 503 ? answer.addHeader(AdminResponses.header("Retry-After", "2")) : answer);
     }
 
     CompletionStage<HttpResponse> live() {
@@ -152,6 +152,6 @@ final class HealthResource {
         boolean good = missing.isEmpty();
         AdminServices opened = ports;
         boolean isolated = opened != null && opened.cluster().isolated();
-        return Answers.json(good ? 200 : 503, new ReadyReport(good, missing, isolated));
+        return AdminResponses.json(good ? 200 : 503, new ReadyReport(good, missing, isolated));
     }
 }

@@ -46,7 +46,7 @@ final class KeyedResource {
                         "There is no rate-limit policy \"" + name + "\".",
                         "the name of a rate-limit policy, or NAME/PLAN"));
         byte[] bytes = LimitKey.bytes(policy.key(), key, document.consumers());
-        return ports.limits().limit(policy, bytes, key).thenApply(view -> Answers.json(200, view));
+        return ports.limits().limit(policy, bytes, key).thenApply(view -> AdminResponses.json(200, view));
     }
 
     CompletionStage<HttpResponse> sessions(Call call) {
@@ -60,7 +60,7 @@ final class KeyedResource {
                         "upstream", "There is no upstream \"" + upstream + "\".", "a name of GET /v1/upstreams"));
         return ports.sessions()
                 .sessions(upstream, most)
-                .thenApply(view -> Answers.json(200, RedactedSessions.of(known, view)));
+                .thenApply(view -> AdminResponses.json(200, RedactedSessions.of(known, view)));
     }
 
     /** Converts a key entered by an operator to the bytes that requests are counted under. */

@@ -15,6 +15,6 @@ public final class MalformedRequests extends ParsingErrorHandler {
     public HttpResponse handle(StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
         // Use the parser's summary only; the details echo the client's input.
         Problem problem = new Problem(status.intValue(), "malformed-request", "Invalid HTTP request", error.summary());
-        return Answers.problem(ProblemReport.of(problem));
+        return AdminResponses.problem(ProblemReport.of(problem));
     }
 }

@@ -32,7 +32,7 @@ final class NodeResource {
                 .map(ClusterView.Node::address)
                 .findFirst()
                 .orElse("");
-        return Answers.ok(new NodeReport(
+        return AdminResponses.ok(new NodeReport(
                 node.name(),
                 node.version(),
                 node.profile(),
@@ -49,6 +49,8 @@ final class NodeResource {
 
     CompletionStage<HttpResponse> metrics(Call call) {
         return CompletableFuture.supplyAsync(
-                () -> Answers.text(200, Answers.METRICS, ports.metrics().get()), blocking);
+                () -> AdminResponses.text(
+                        200, AdminResponses.METRICS, ports.metrics().get()),
+                blocking);
     }
 }

@@ -124,9 +124,11 @@ final class Reception {
         }
         return ports.audit().note(event).thenApply(noted -> {
             HttpResponse named =
-                    noted.id().isEmpty() ? answer : answer.addHeader(Answers.header("Weir-Audit", noted.id()));
+                    noted.id().isEmpty() ? answer : answer.addHeader(AdminResponses.header("Weir-Audit", noted.id()));
             // The action has taken effect, so only report that its audit entry is not replicated yet.
-            return noted.replicated() ? named : named.addHeader(Answers.header("Weir-Audit-Replicated", "false"));
+            return noted.replicated()
+                    ? named
+                    : named.addHeader(AdminResponses.header("Weir-Audit-Replicated", "false"));
         });
     }
 
@@ -146,7 +148,7 @@ final class Reception {
     private static Refusal noSuchMethod(Resources.Found found) {
         String allowed = String.join(", ", found.methods());
         Problem problem = new Problem(405, "method-not-allowed", "Method not allowed", "");
-        return new Refusal(ProblemReport.of(problem).at("method", allowed), Answers.header("Allow", allowed));
+        return new Refusal(ProblemReport.of(problem).at("method", allowed), AdminResponses.header("Allow", allowed));
     }
 
     private static Refusal roleNeeded(AdminCaller caller, AdminRole needed) {
@@ -168,17 +170,18 @@ final class Reception {
                 // An unread body would block the connection's next request.
                 request.discardEntityBytes(system);
             }
-            return Answers.problem(refusal.report()).addHeaders(refusal.headers());
+            return AdminResponses.problem(refusal.report()).addHeaders(refusal.headers());
         }
         if (cause instanceof TimeoutException) {
             Problem problem = new Problem(
                     503, "no-answer-in-time", "The cluster did not reply in time", "Try again in a few seconds.");
             attempt.rejected(problem.type());
-            return Answers.problem(ProblemReport.of(problem)).addHeader(Answers.header("Retry-After", "2"));
+            return AdminResponses.problem(ProblemReport.of(problem))
+                    .addHeader(AdminResponses.header("Retry-After", "2"));
         }
         LOG.error("{} {} failed", request.method().value(), request.getUri().path(), cause);
         Problem problem = new Problem(500, "internal-error", "Internal error", "See the node's log for the cause.");
         attempt.rejected(problem.type());
-        return Answers.problem(ProblemReport.of(problem));
+        return AdminResponses.problem(ProblemReport.of(problem));
     }
 }

@@ -48,6 +48,6 @@ final class Refusal extends RuntimeException {
                 "not-stored",
                 "The change could not be stored",
                 "This node could not write the change to disk. It is not in effect.");
-        return new Refusal(ProblemReport.of(problem), Answers.header("Retry-After", "2"));
+        return new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
     }
 }

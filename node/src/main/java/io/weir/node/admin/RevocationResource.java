@@ -45,7 +45,7 @@ final class RevocationResource {
         List<RevocationsReport.Revocation> listed = desk.list(kind, after, most).stream()
                 .map(RevocationResource::report)
                 .toList();
-        return Answers.ok(new RevocationsReport(desk.count(), listed));
+        return AdminResponses.ok(new RevocationsReport(desk.count(), listed));
     }
 
     CompletionStage<HttpResponse> revoke(Call call) {
@@ -83,7 +83,7 @@ final class RevocationResource {
         if (!spread.stored()) {
             throw Refusal.notStored();
         }
-        return Answers.json(
+        return AdminResponses.json(
                 spread.everywhere() ? 200 : 202,
                 new RevocationsReport.Applied(
                         id, spread.applied(), spread.missing(), Instant.now().toString()));

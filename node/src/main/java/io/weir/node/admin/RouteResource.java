@@ -29,7 +29,7 @@ final class RouteResource {
         for (Api api : live.document().apis()) {
             api.versions().forEach(version -> routes.add(ofVersion(api, version)));
         }
-        return Answers.ok(new RoutesReport(live.revision(), routes));
+        return AdminResponses.ok(new RoutesReport(live.revision(), routes));
     }
 
     private static RoutesReport.Route ofRoute(Route route) {

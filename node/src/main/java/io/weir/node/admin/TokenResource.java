@@ -36,7 +36,7 @@ final class TokenResource {
 
     CompletionStage<HttpResponse> list(Call call) {
         call.allowQuery();
-        return Answers.ok(new TokensReport(
+        return AdminResponses.ok(new TokensReport(
                 tokens.list().stream().map(TokenResource::report).toList()));
     }
 
@@ -71,7 +71,7 @@ final class TokenResource {
         if (!issued.spread().stored()) {
             throw Refusal.notStored();
         }
-        return Answers.json(
+        return AdminResponses.json(
                 issued.spread().everywhere() ? 201 : 202,
                 new TokensReport.Issued(
                         report(issued.token()),
@@ -103,7 +103,7 @@ final class TokenResource {
             if (!spread.stored()) {
                 throw Refusal.notStored();
             }
-            return Answers.json(
+            return AdminResponses.json(
                     spread.everywhere() ? 200 : 202,
                     new RevocationsReport.Applied(
                             id,

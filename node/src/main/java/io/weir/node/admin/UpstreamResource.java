@@ -32,7 +32,7 @@ final class UpstreamResource {
         List<UpstreamsReport.Upstream> upstreams = ConfigResource.live(config).document().upstreams().stream()
                 .map(upstream -> upstream(upstream, endpoints.getOrDefault(upstream.name(), List.of())))
                 .toList();
-        return Answers.ok(new UpstreamsReport(health.viewHash(), upstreams));
+        return AdminResponses.ok(new UpstreamsReport(health.viewHash(), upstreams));
     }
 
     private static UpstreamsReport.Upstream upstream(Upstream upstream, List<EndpointHealth> endpoints) {
@@ -90,7 +90,7 @@ final class UpstreamResource {
             if (!spread.get().stored()) {
                 throw Refusal.notStored();
             }
-            return Answers.json(
+            return AdminResponses.json(
                     spread.get().everywhere() ? 200 : 202,
                     new UpstreamsReport.Drained(
                             upstream,

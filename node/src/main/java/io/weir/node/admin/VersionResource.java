@@ -39,7 +39,7 @@ final class VersionResource {
                 .findFirst()
                 .orElseThrow(() ->
                         Refusal.notFound("api", "There is no api \"" + name + "\".", "one of apis of GET /v1/config"));
-        return traffic.traffic().thenApply(all -> Answers.json(200, report(api, live.revision(), all)));
+        return traffic.traffic().thenApply(all -> AdminResponses.json(200, report(api, live.revision(), all)));
     }
 
     private static VersionsReport report(Api api, long revision, Traffic traffic) {

@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /** Builds responses with a body. */
-final class Answers {
+final class AdminResponses {
     static final ContentType JSON = ContentTypes.APPLICATION_JSON;
     static final ContentType PROBLEM = ContentTypes.parse("application/problem+json");
     static final ContentType YAML = ContentTypes.parse("application/yaml; charset=UTF-8");
@@ -22,7 +22,7 @@ final class Answers {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    private Answers() {}
+    private AdminResponses() {}
 
     static HttpResponse json(int status, Object body) {
         return text(status, JSON, write(body));
