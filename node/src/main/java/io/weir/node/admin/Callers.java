@@ -61,7 +61,7 @@ final class Callers {
      * @throws Refusal 403 if a certificate is missing or the holder has no role; 401 if unauthenticated; 429 after too
      *     many invalid credentials from the address; 503 while the issuer's keys are unavailable
      */
-    CompletionStage<AdminCaller> authenticate(HttpRequest request, Attempt attempt) {
+    CompletionStage<AdminCaller> authenticate(HttpRequest request, AuditEventBuilder attempt) {
         String said =
                 request.getHeader("Authorization").map(field -> field.value()).orElse("");
         Optional<X509Certificate> shown = CertificateRoles.presented(request);
@@ -93,7 +93,7 @@ final class Callers {
                 : issuer.holder(secret).thenApply(answer -> issued(answer, key, textOf(request), attempt));
     }
 
-    private AdminCaller issued(AdminIssuer.Answer answer, String key, String address, Attempt attempt) {
+    private AdminCaller issued(AdminIssuer.Answer answer, String key, String address, AuditEventBuilder attempt) {
         if (answer instanceof AdminIssuer.Answer.Holder holder) {
             return new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
         }
@@ -108,7 +108,7 @@ final class Callers {
         throw wrong(key, attempt, true);
     }
 
-    private Refusal wrong(String key, Attempt attempt, boolean bearer) {
+    private Refusal wrong(String key, AuditEventBuilder attempt, boolean bearer) {
         failedLogins.recordFailure(key, System.nanoTime());
         wrong.increment();
         attempt.markAudited();

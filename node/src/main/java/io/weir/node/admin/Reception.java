@@ -40,15 +40,15 @@ final class Reception {
 
     /** Never completes exceptionally. */
     CompletionStage<HttpResponse> handle(HttpRequest request) {
-        Attempt attempt =
-                new Attempt(request.method().value(), resourceOf(request), Callers.textOf(request), liveRevision());
+        AuditEventBuilder attempt = new AuditEventBuilder(
+                request.method().value(), resourceOf(request), Callers.textOf(request), liveRevision());
         return begin(request, attempt)
                 .handle((answer, failure) -> answer == null ? errorResponse(request, failure, attempt) : answer)
                 .thenCompose(answer ->
                         attempt.isAudited() ? audit(attempt, answer) : CompletableFuture.completedFuture(answer));
     }
 
-    private CompletionStage<HttpResponse> begin(HttpRequest request, Attempt attempt) {
+    private CompletionStage<HttpResponse> begin(HttpRequest request, AuditEventBuilder attempt) {
         try {
             return dispatch(request, attempt);
         } catch (RuntimeException e) {
@@ -56,7 +56,7 @@ final class Reception {
         }
     }
 
-    private CompletionStage<HttpResponse> dispatch(HttpRequest request, Attempt attempt) {
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request, AuditEventBuilder attempt) {
         List<String> segments = new ArrayList<>();
         request.getUri().pathSegments().forEach(segments::add);
         Resources.Found found = resources.find(request.method().value(), segments);
@@ -93,7 +93,7 @@ final class Reception {
     }
 
     private CompletionStage<HttpResponse> dispatch(
-            HttpRequest request, Resources.Found found, AdminCaller caller, Attempt attempt) {
+            HttpRequest request, Resources.Found found, AdminCaller caller, AuditEventBuilder attempt) {
         attempt.by(caller);
         Resource resource = found.resource();
         if (resource == null) {
@@ -110,7 +110,7 @@ final class Reception {
         return resource.handler().handle(new Call(request, found.path(), caller, attempt));
     }
 
-    private CompletionStage<HttpResponse> audit(Attempt attempt, HttpResponse answer) {
+    private CompletionStage<HttpResponse> audit(AuditEventBuilder attempt, HttpResponse answer) {
         AuditLog.Event event = attempt.event(answer.status().intValue(), liveRevision());
         // Every node logs a new revision separately; dry runs are not logged.
         boolean isRevision = event.resource().startsWith("/v1/config") && event.outcome() < 400;
@@ -160,7 +160,7 @@ final class Reception {
         return new Refusal(ProblemReport.of(problem).at("Authorization", "a token with the role " + needed.word()));
     }
 
-    private HttpResponse errorResponse(HttpRequest request, Throwable failure, Attempt attempt) {
+    private HttpResponse errorResponse(HttpRequest request, Throwable failure, AuditEventBuilder attempt) {
         Throwable cause = failure instanceof CompletionException wrapper && wrapper.getCause() != null
                 ? wrapper.getCause()
                 : failure;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Collects the audit event of a request while it is handled. Used by one thread at a time. */
-final class Attempt {
+final class AuditEventBuilder {
     private static final int MAX_RESOURCE_LENGTH = 300;
 
     private final String method;
@@ -20,7 +20,7 @@ final class Attempt {
     private List<String> changes = List.of();
 
     /** @param before the live revision */
-    Attempt(String method, String resource, String address, long before) {
+    AuditEventBuilder(String method, String resource, String address, long before) {
         this.method = method;
         this.resource =
                 resource.length() > MAX_RESOURCE_LENGTH ? resource.substring(0, MAX_RESOURCE_LENGTH) + "…" : resource;
