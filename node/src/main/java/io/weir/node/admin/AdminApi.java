@@ -133,7 +133,7 @@ final class AdminApi {
             }
         }
 
-        CompletionStage<HttpResponse> get(Call call) {
+        CompletionStage<HttpResponse> get(AdminRequest call) {
             call.allowQuery();
             return CompletableFuture.completedFuture(AdminResponses.text(200, AdminResponses.JSON, description));
         }

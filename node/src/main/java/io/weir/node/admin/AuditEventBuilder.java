@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.admin.Call.AdminCaller;
+import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.state.AuditLog;
 import java.util.List;
 import java.util.Optional;

@@ -25,7 +25,7 @@ final class AuditResource {
         this.log = log;
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery("since", "after", "limit", "who");
         String after = call.query("after").orElse("");
         String since = call.query("since").map(AuditResource::time).orElse("");

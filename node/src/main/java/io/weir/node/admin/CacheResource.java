@@ -39,14 +39,14 @@ final class CacheResource {
         this.blocking = blocking;
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(new CachesReport(
                 desk.caughtUp(),
                 desk.figures().stream().map(CacheResource::report).toList()));
     }
 
-    CompletionStage<HttpResponse> lookup(Call call) {
+    CompletionStage<HttpResponse> lookup(AdminRequest call) {
         call.allowQuery("url");
         call.requiredQuery("url", ADDRESS);
         String url = address(call, "url").orElseThrow();
@@ -70,7 +70,7 @@ final class CacheResource {
                         .toList());
     }
 
-    CompletionStage<HttpResponse> purge(Call call) {
+    CompletionStage<HttpResponse> purge(AdminRequest call) {
         call.allowQuery("url", "prefix", "tag", "all");
         Purge purge = purgeOf(call);
         if (desk.count() >= MAX) {
@@ -85,7 +85,7 @@ final class CacheResource {
         return desk.purge(purge).thenApply(CacheResource::answer);
     }
 
-    private static Purge purgeOf(Call call) {
+    private static Purge purgeOf(AdminRequest call) {
         List<Purge> asked = new ArrayList<>();
         address(call, "url").ifPresent(url -> asked.add(new Purge(Purge.Kind.URL, url)));
         address(call, "prefix").ifPresent(url -> asked.add(new Purge(Purge.Kind.PREFIX, url)));
@@ -99,7 +99,7 @@ final class CacheResource {
         return asked.get(0);
     }
 
-    private static Optional<String> address(Call call, String name) {
+    private static Optional<String> address(AdminRequest call, String name) {
         return call.query(name).map(text -> CacheUrl.of(text)
                 .orElseThrow(() ->
                         Refusal.badRequest(name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));

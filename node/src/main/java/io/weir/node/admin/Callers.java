@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.formation.NodeSettings.AdminClients;
-import io.weir.node.admin.Call.AdminCaller;
+import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;

@@ -37,19 +37,19 @@ final class CertificateResource {
         this.config = config;
     }
 
-    CompletionStage<HttpResponse> list(Call call) {
+    CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(
                 new CertificatesReport(desk.list().stream().map(this::report).toList()));
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         String name = CertificateForm.name(call);
         return AdminResponses.ok(report(desk.find(name).orElseThrow(() -> unknown(name))));
     }
 
-    CompletionStage<HttpResponse> put(Call call) {
+    CompletionStage<HttpResponse> put(AdminRequest call) {
         call.allowQuery();
         String name = CertificateForm.name(call);
         return CertificateBody.read(call, system)
@@ -57,14 +57,14 @@ final class CertificateResource {
                 .thenApply(outcome -> answer(call, name, "uploaded certificate " + name + ": kept", outcome));
     }
 
-    CompletionStage<HttpResponse> delete(Call call) {
+    CompletionStage<HttpResponse> delete(AdminRequest call) {
         call.allowQuery();
         String name = CertificateForm.name(call);
         return desk.remove(name)
                 .thenApply(outcome -> answer(call, name, "uploaded certificate " + name + ": removed", outcome));
     }
 
-    CompletionStage<HttpResponse> order(Call call) {
+    CompletionStage<HttpResponse> order(AdminRequest call) {
         call.allowQuery();
         String name = CertificateForm.name(call);
         return desk.orderAnew(name)
@@ -81,7 +81,7 @@ final class CertificateResource {
         return CertificateForm.of(status, status.live() ? listeners : List.of(), Instant.now());
     }
 
-    private static HttpResponse answer(Call call, String name, String change, Outcome outcome) {
+    private static HttpResponse answer(AdminRequest call, String name, String change, Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             call.attempt().changed(List.of(change));
             return AdminResponses.json(
@@ -122,7 +122,7 @@ final class CertificateResource {
         private static final String TEXT = "PEM as a JSON string";
 
         /** Completes exceptionally with a {@link Refusal} when it cannot be read. */
-        static CompletionStage<CertificateBody> read(Call call, ActorSystem<?> system) {
+        static CompletionStage<CertificateBody> read(AdminRequest call, ActorSystem<?> system) {
             String type = call.request().entity().getContentType().mediaType().toString();
             return switch (type) {
                 case PEM ->
@@ -168,7 +168,7 @@ final class CertificateResource {
         private CertificateForm() {}
 
         /** The certificate name in the path. Rejects invalid names. */
-        static String name(Call call) {
+        static String name(AdminRequest call) {
             return Quantities.name(call.segment("name"))
                     .orElseThrow(() -> Refusal.badRequest(
                             "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));

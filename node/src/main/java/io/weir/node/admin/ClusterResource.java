@@ -22,7 +22,7 @@ final class ClusterResource {
         this.ports = ports;
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         // Members that do not reply in time are listed without a revision.
         return ports.config()
@@ -37,7 +37,7 @@ final class ClusterResource {
     }
 
     /** A permanently lost machine never replies, so an operator must confirm that no node runs there. */
-    CompletionStage<HttpResponse> forget(Call call) {
+    CompletionStage<HttpResponse> forget(AdminRequest call) {
         call.allowQuery();
         String name = call.segment("name");
         if (!ports.cluster().forget(name)) {

@@ -48,7 +48,7 @@ final class ConfigResource {
         this.blocking = blocking;
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         ConfigDesk.Live live = live(desk);
         DocumentForm form =
@@ -80,7 +80,7 @@ final class ConfigResource {
     }
 
     /** Admins get the text as submitted. Others get a copy without comments, which may hold secrets. */
-    private static HttpResponse shown(String text, DocumentForm form, Call call) {
+    private static HttpResponse shown(String text, DocumentForm form, AdminRequest call) {
         boolean isAdmin = call.caller().role().mayDo(AdminRole.ADMIN);
         String shown = isAdmin && form == DocumentForm.of(text)
                 ? text
@@ -89,14 +89,14 @@ final class ConfigResource {
     }
 
     /** The configuration schema of this node's release. */
-    CompletionStage<HttpResponse> schema(Call call) {
+    CompletionStage<HttpResponse> schema(AdminRequest call) {
         call.allowQuery();
         return CompletableFuture.supplyAsync(
                 () -> AdminResponses.text(200, AdminResponses.JSON, ConfigurationSchema.text()), blocking);
     }
 
     /** Lists the revisions retained on this node. */
-    CompletionStage<HttpResponse> revisions(Call call) {
+    CompletionStage<HttpResponse> revisions(AdminRequest call) {
         call.allowQuery();
         return desk.history()
                 .thenApply(all -> AdminResponses.json(
@@ -112,7 +112,7 @@ final class ConfigResource {
     }
 
     /** Like {@link #get} for an earlier revision, to compare or resubmit it. */
-    CompletionStage<HttpResponse> revision(Call call) {
+    CompletionStage<HttpResponse> revision(AdminRequest call) {
         call.allowQuery();
         return desk.revision(call.segment("id"))
                 .thenApplyAsync(
@@ -127,7 +127,7 @@ final class ConfigResource {
                         blocking);
     }
 
-    CompletionStage<HttpResponse> put(Call call) {
+    CompletionStage<HttpResponse> put(AdminRequest call) {
         call.allowQuery("dry-run");
         boolean dryRun = call.flag("dry-run");
         OptionalLong ifMatch = EntityTags.ifMatch(call.header("If-Match"));
@@ -148,7 +148,7 @@ final class ConfigResource {
 
     /** Fails fast on a node without a majority, where the change cannot succeed. */
     private CompletionStage<Outcome> propose(
-            Configuration configuration, OptionalLong ifMatch, boolean dryRun, Call call) {
+            Configuration configuration, OptionalLong ifMatch, boolean dryRun, AdminRequest call) {
         return cluster.isolated()
                 ? CompletableFuture.completedFuture(
                         new Outcome.Unavailable("this node cannot reach a majority of the cluster"))

@@ -35,12 +35,12 @@ final class JsonBody {
     }
 
     /** Completes exceptionally with a {@link Refusal} when it is too large, not an object, or has unknown fields. */
-    static CompletionStage<JsonBody> read(Call call, ActorSystem<?> system, String... fields) {
+    static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, String... fields) {
         return read(call, system, MAX_BYTES, fields);
     }
 
     /** Reads with a custom size limit. */
-    static CompletionStage<JsonBody> read(Call call, ActorSystem<?> system, long most, String... fields) {
+    static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, long most, String... fields) {
         String type = call.request().entity().getContentType().mediaType().toString();
         if (!type.equals("application/json")) {
             throw new Refusal(Refusal.of(

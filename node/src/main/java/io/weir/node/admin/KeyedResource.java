@@ -29,7 +29,7 @@ final class KeyedResource {
         this.ports = ports;
     }
 
-    CompletionStage<HttpResponse> limit(Call call) {
+    CompletionStage<HttpResponse> limit(AdminRequest call) {
         call.allowQuery("policy", "key");
         String name = call.requiredQuery("policy", "the name of a rate-limit policy");
         String key = call.requiredQuery("key", "a consumer, an address, … depending on the policy's key");
@@ -49,7 +49,7 @@ final class KeyedResource {
         return ports.limits().limit(policy, bytes, key).thenApply(view -> AdminResponses.json(200, view));
     }
 
-    CompletionStage<HttpResponse> sessions(Call call) {
+    CompletionStage<HttpResponse> sessions(AdminRequest call) {
         call.allowQuery("upstream", "limit");
         String upstream = call.requiredQuery("upstream", "the name of an upstream");
         int most = call.number("limit", 0, MAX_SESSIONS, USUAL_SESSIONS);

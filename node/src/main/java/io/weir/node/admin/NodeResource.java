@@ -24,7 +24,7 @@ final class NodeResource {
         this.blocking = blocking;
     }
 
-    CompletionStage<HttpResponse> self(Call call) {
+    CompletionStage<HttpResponse> self(AdminRequest call) {
         call.allowQuery();
         NodeInfo node = ports.node();
         String clusterAddress = ports.cluster().members().stream()
@@ -47,7 +47,7 @@ final class NodeResource {
                 node.listeners().get()));
     }
 
-    CompletionStage<HttpResponse> metrics(Call call) {
+    CompletionStage<HttpResponse> metrics(AdminRequest call) {
         return CompletableFuture.supplyAsync(
                 () -> AdminResponses.text(
                         200, AdminResponses.METRICS, ports.metrics().get()),

@@ -1,6 +1,6 @@
 package io.weir.node.admin;
 
-import io.weir.node.admin.Call.AdminCaller;
+import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.Resources.Resource;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;
@@ -66,7 +66,7 @@ final class Reception {
             request.discardEntityBytes(system);
         }
         if (resource != null && resource.role().isEmpty()) {
-            return resource.handler().handle(new Call(request, found.path(), AdminCaller.ANONYMOUS, attempt));
+            return resource.handler().handle(new AdminRequest(request, found.path(), AdminCaller.ANONYMOUS, attempt));
         }
         hosts.check(request);
         return currentTokens()
@@ -107,7 +107,7 @@ final class Reception {
         if (resource.changes()) {
             attempt.markAudited();
         }
-        return resource.handler().handle(new Call(request, found.path(), caller, attempt));
+        return resource.handler().handle(new AdminRequest(request, found.path(), caller, attempt));
     }
 
     private CompletionStage<HttpResponse> audit(AuditEventBuilder attempt, HttpResponse answer) {

@@ -18,7 +18,7 @@ final class Resources {
 
     /** Handles a request. May throw a {@link Refusal}. */
     interface Handler {
-        CompletionStage<HttpResponse> handle(Call call);
+        CompletionStage<HttpResponse> handle(AdminRequest call);
     }
 
     /**

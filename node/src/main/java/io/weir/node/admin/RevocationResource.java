@@ -37,7 +37,7 @@ final class RevocationResource {
         this.desk = desk;
     }
 
-    CompletionStage<HttpResponse> list(Call call) {
+    CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery("kind", "after", "limit");
         Optional<Kind> kind = call.query("kind").map(word -> kind(word));
         String after = call.query("after").orElse("");
@@ -48,7 +48,7 @@ final class RevocationResource {
         return AdminResponses.ok(new RevocationsReport(desk.count(), listed));
     }
 
-    CompletionStage<HttpResponse> revoke(Call call) {
+    CompletionStage<HttpResponse> revoke(AdminRequest call) {
         call.allowQuery();
         return JsonBody.read(call, system, "kind", "value", "expires").thenCompose(body -> {
             Instant now = Instant.now();
@@ -69,7 +69,7 @@ final class RevocationResource {
         });
     }
 
-    CompletionStage<HttpResponse> restore(Call call) {
+    CompletionStage<HttpResponse> restore(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
         if (desk.find(id).isEmpty()) {

@@ -21,7 +21,7 @@ final class RouteResource {
         this.config = config;
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         ConfigDesk.Live live = ConfigResource.live(config);
         List<RoutesReport.Route> routes = new ArrayList<>();

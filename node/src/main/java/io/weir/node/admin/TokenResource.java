@@ -34,13 +34,13 @@ final class TokenResource {
         this.tokens = tokens;
     }
 
-    CompletionStage<HttpResponse> list(Call call) {
+    CompletionStage<HttpResponse> list(AdminRequest call) {
         call.allowQuery();
         return AdminResponses.ok(new TokensReport(
                 tokens.list().stream().map(TokenResource::report).toList()));
     }
 
-    CompletionStage<HttpResponse> create(Call call) {
+    CompletionStage<HttpResponse> create(AdminRequest call) {
         call.allowQuery();
         return JsonBody.read(call, system, "name", "role", "expires").thenCompose(body -> {
             String name = Quantities.name(body.text("name", MAX_NAME_LENGTH, NAMES))
@@ -80,7 +80,7 @@ final class TokenResource {
                         issued.spread().missing()));
     }
 
-    CompletionStage<HttpResponse> revoke(Call call) {
+    CompletionStage<HttpResponse> revoke(AdminRequest call) {
         call.allowQuery();
         String id = call.segment("id");
         Token token = tokens.list().stream()

@@ -25,7 +25,7 @@ final class UpstreamResource {
         this.health = health;
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         Map<String, List<EndpointHealth>> endpoints =
                 health.endpoints().stream().collect(Collectors.groupingBy(EndpointHealth::upstream));
@@ -55,7 +55,7 @@ final class UpstreamResource {
                         .toList());
     }
 
-    CompletionStage<HttpResponse> drain(Call call) {
+    CompletionStage<HttpResponse> drain(AdminRequest call) {
         call.allowQuery(SESSIONS);
         Drain drain =
                 switch (call.query(SESSIONS).orElse("stay")) {
@@ -66,12 +66,12 @@ final class UpstreamResource {
         return set(call, drain);
     }
 
-    CompletionStage<HttpResponse> undrain(Call call) {
+    CompletionStage<HttpResponse> undrain(AdminRequest call) {
         call.allowQuery();
         return set(call, Drain.NO);
     }
 
-    private CompletionStage<HttpResponse> set(Call call, Drain drain) {
+    private CompletionStage<HttpResponse> set(AdminRequest call, Drain drain) {
         String upstream = call.segment("upstream");
         String endpoint = call.segment("endpoint");
         return health.drain(upstream, endpoint, drain).thenApply(spread -> {

@@ -30,7 +30,7 @@ final class VersionResource {
         this.traffic = traffic;
     }
 
-    CompletionStage<HttpResponse> get(Call call) {
+    CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         ConfigDesk.Live live = ConfigResource.live(config);
         String name = call.segment("api");

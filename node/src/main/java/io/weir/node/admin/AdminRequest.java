@@ -13,7 +13,7 @@ import org.apache.pekko.japi.Pair;
  *
  * @param path the decoded path parameters
  */
-record Call(HttpRequest request, Map<String, String> path, AdminCaller caller, AuditEventBuilder attempt) {
+record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller caller, AuditEventBuilder attempt) {
     /** The named path parameter, which is always present. */
     String segment(String name) {
         return path.getOrDefault(name, "");
