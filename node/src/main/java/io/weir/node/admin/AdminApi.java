@@ -26,7 +26,7 @@ final class AdminApi {
 
     private final Reception handler;
     private final Resources resources = new Resources();
-    private final Callers callers;
+    private final AdminAuthenticator callers;
 
     /** @param adminAddress where it is served, for {@code GET /v1/nodes/self} */
     AdminApi(
@@ -96,7 +96,7 @@ final class AdminApi {
                 .add("DELETE", CERTIFICATE, ADMIN, "deletes an uploaded certificate", certificates::delete)
                 .add("POST", CERTIFICATE + "/order", ADMIN, "renews a certificate with ACME", certificates::order);
         Guesses guesses = new Guesses(ports.limiters(), system.executionContext());
-        callers = new Callers(ports.tokens(), ports.issuer(), guesses, listening);
+        callers = new AdminAuthenticator(ports.tokens(), ports.issuer(), guesses, listening);
         OwnHosts hosts = new OwnHosts(
                 listening.address(), listening.hosts(), listening.tls().isPresent());
         handler = new Reception(system, ports, hosts, callers, resources);

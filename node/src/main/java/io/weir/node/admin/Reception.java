@@ -26,11 +26,16 @@ final class Reception {
 
     private final ActorSystem<?> system;
     private final AdminServices ports;
-    private final Callers callers;
+    private final AdminAuthenticator callers;
     private final Resources resources;
     private final OwnHosts hosts;
 
-    Reception(ActorSystem<?> system, AdminServices ports, OwnHosts hosts, Callers callers, Resources resources) {
+    Reception(
+            ActorSystem<?> system,
+            AdminServices ports,
+            OwnHosts hosts,
+            AdminAuthenticator callers,
+            Resources resources) {
         this.system = system;
         this.ports = ports;
         this.hosts = hosts;
@@ -41,7 +46,7 @@ final class Reception {
     /** Never completes exceptionally. */
     CompletionStage<HttpResponse> handle(HttpRequest request) {
         AuditEventBuilder attempt = new AuditEventBuilder(
-                request.method().value(), resourceOf(request), Callers.textOf(request), liveRevision());
+                request.method().value(), resourceOf(request), AdminAuthenticator.textOf(request), liveRevision());
         return begin(request, attempt)
                 .handle((answer, failure) -> answer == null ? errorResponse(request, failure, attempt) : answer)
                 .thenCompose(answer ->

@@ -30,7 +30,7 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.SslSessionInfo;
 
 /** Authenticates admin requests. Thread-safe. */
-final class Callers {
+final class AdminAuthenticator {
     /** Prefix for OIDC subjects. No token or certificate name has it. */
     private static final String OIDC_PREFIX = "oidc:";
 
@@ -44,7 +44,7 @@ final class Callers {
     private final boolean certificateRequired;
     private final LongAdder wrong = new LongAdder();
 
-    Callers(AdminTokens tokens, AdminIssuer issuer, Guesses guesses, AdminListenerSettings listening) {
+    AdminAuthenticator(AdminTokens tokens, AdminIssuer issuer, Guesses guesses, AdminListenerSettings listening) {
         this.nodeToken = listening.token();
         this.tokens = tokens;
         this.issuer = issuer;
