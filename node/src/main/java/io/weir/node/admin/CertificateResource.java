@@ -126,7 +126,7 @@ final class CertificateResource {
             String type = call.request().entity().getContentType().mediaType().toString();
             return switch (type) {
                 case PEM ->
-                    DocumentBody.read(call.request(), system, MAX_BYTES)
+                    TextBody.read(call.request(), system, MAX_BYTES)
                             .thenApply(text -> new CertificateBody(text, text, new byte[0]));
                 case "application/json" ->
                     JsonBody.read(call, system, MAX_BYTES, "chain", "key", "ocsp")

@@ -132,7 +132,7 @@ final class ConfigResource {
         boolean dryRun = call.flag("dry-run");
         OptionalLong ifMatch = EntityTags.ifMatch(call.header("If-Match"));
         DocumentForm form = DocumentForm.ofRequest(call.request());
-        return DocumentBody.read(call.request(), system)
+        return TextBody.read(call.request(), system)
                 .thenApplyAsync(text -> read(text, form), blocking)
                 .thenCompose(configuration -> propose(configuration, ifMatch, dryRun, call)
                         .thenCompose(outcome -> cluster.cutOff()

@@ -51,7 +51,7 @@ final class JsonBody {
                     .report()
                     .at("Content-Type", "application/json"));
         }
-        return DocumentBody.read(call.request(), system, most).thenApply(text -> parse(text, List.of(fields)));
+        return TextBody.read(call.request(), system, most).thenApply(text -> parse(text, List.of(fields)));
     }
 
     static JsonBody parse(String text, List<String> fields) {

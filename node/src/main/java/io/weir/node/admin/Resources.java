@@ -52,7 +52,7 @@ final class Resources {
         return this;
     }
 
-    /** Adds an endpoint that reads its body with {@link JsonBody} or {@link DocumentBody}. */
+    /** Adds an endpoint that reads its body with {@link JsonBody} or {@link TextBody}. */
     Resources addWithBody(String method, String path, AdminRole role, String summary, Handler handler) {
         resources.add(new Resource(method, path, Optional.of(role), true, summary, handler));
         return this;

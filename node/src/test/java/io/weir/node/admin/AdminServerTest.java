@@ -322,7 +322,7 @@ class AdminServerTest {
         try (WireClient client = new WireClient(
                 new InetSocketAddress("127.0.0.1", server.address().port()))) {
             client.send("PUT /v1/config HTTP/1.1\r\nHost: " + server.address() + "\r\nAuthorization: Bearer " + TOKEN
-                    + "\r\nContent-Type: application/yaml\r\nContent-Length: " + (DocumentBody.MAX_BYTES + 1)
+                    + "\r\nContent-Type: application/yaml\r\nContent-Length: " + (TextBody.MAX_BYTES + 1)
                     + "\r\n\r\n");
             assertThat(client.head().status()).isEqualTo(413);
         }

@@ -12,11 +12,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 
 /** Reads the body of a request as text, bounded in size and time. */
-final class DocumentBody {
+final class TextBody {
     static final long MAX_BYTES = 16 * 1024 * 1024;
     private static final long BOUND_MILLIS = 30_000;
 
-    private DocumentBody() {}
+    private TextBody() {}
 
     /** Completes exceptionally with a {@link Refusal} if the body is too large or not UTF-8. */
     static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system) {
