@@ -51,8 +51,8 @@ final class ConfigResource {
     CompletionStage<HttpResponse> get(AdminRequest call) {
         call.allowQuery();
         ConfigDesk.Live live = live(desk);
-        DocumentForm form =
-                DocumentForm.negotiate(call.request(), live.configuration().text());
+        ConfigFormat form =
+                ConfigFormat.negotiate(call.request(), live.configuration().text());
         if (EntityTags.has(call.header("If-None-Match"), live.revision())) {
             return CompletableFuture.completedFuture(
                     tagged(HttpResponse.create().withStatus(304), live.revision()));
@@ -80,12 +80,12 @@ final class ConfigResource {
     }
 
     /** Admins get the text as submitted. Others get a copy without comments, which may hold secrets. */
-    private static HttpResponse shown(String text, DocumentForm form, AdminRequest call) {
+    private static HttpResponse shown(String text, ConfigFormat form, AdminRequest call) {
         boolean isAdmin = call.caller().role().mayDo(AdminRole.ADMIN);
-        String shown = isAdmin && form == DocumentForm.of(text)
+        String shown = isAdmin && form == ConfigFormat.of(text)
                 ? text
                 : form.copy(text, isAdmin ? ConfigText.Secrets.SHOWN : ConfigText.Secrets.HIDDEN);
-        return AdminResponses.text(200, form == DocumentForm.JSON ? AdminResponses.JSON : AdminResponses.YAML, shown);
+        return AdminResponses.text(200, form == ConfigFormat.JSON ? AdminResponses.JSON : AdminResponses.YAML, shown);
     }
 
     /** The configuration schema of this node's release. */
@@ -122,7 +122,7 @@ final class ConfigResource {
                                     "not-found",
                                     "This node does not have that revision",
                                     "GET /v1/config/revisions lists those that it has."))));
-                            return shown(text, DocumentForm.negotiate(call.request(), text), call);
+                            return shown(text, ConfigFormat.negotiate(call.request(), text), call);
                         },
                         blocking);
     }
@@ -131,7 +131,7 @@ final class ConfigResource {
         call.allowQuery("dry-run");
         boolean dryRun = call.flag("dry-run");
         OptionalLong ifMatch = EntityTags.ifMatch(call.header("If-Match"));
-        DocumentForm form = DocumentForm.ofRequest(call.request());
+        ConfigFormat form = ConfigFormat.ofRequest(call.request());
         return TextBody.read(call.request(), system)
                 .thenApplyAsync(text -> read(text, form), blocking)
                 .thenCompose(configuration -> propose(configuration, ifMatch, dryRun, call)
@@ -155,7 +155,7 @@ final class ConfigResource {
                 : desk.put(configuration, ifMatch, dryRun, call.caller().name());
     }
 
-    private Configuration read(String text, DocumentForm form) {
+    private Configuration read(String text, ConfigFormat form) {
         try {
             return new Configuration(text, document(desk.read(text, form.fileName())));
         } catch (HeapFullException e) {

@@ -8,7 +8,7 @@ import org.apache.pekko.http.javadsl.model.MediaRange;
 import org.apache.pekko.http.javadsl.model.headers.Accept;
 
 /** The text format of a gateway configuration. */
-enum DocumentForm {
+enum ConfigFormat {
     YAML(Set.of("application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml", "text/plain")),
     JSON(Set.of("application/json"));
 
@@ -17,7 +17,7 @@ enum DocumentForm {
     @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
     private final Set<String> mediaTypes;
 
-    DocumentForm(Set<String> mediaTypes) {
+    ConfigFormat(Set<String> mediaTypes) {
         this.mediaTypes = mediaTypes;
     }
 
@@ -27,9 +27,9 @@ enum DocumentForm {
     }
 
     /** The format of the request body. */
-    static DocumentForm ofRequest(HttpRequest request) {
+    static ConfigFormat ofRequest(HttpRequest request) {
         String type = request.entity().getContentType().mediaType().toString().toLowerCase(Locale.ROOT);
-        for (DocumentForm form : values()) {
+        for (ConfigFormat form : values()) {
             if (form.mediaTypes.contains(type)) {
                 return form;
             }
@@ -37,7 +37,7 @@ enum DocumentForm {
         throw refused(415, "unsupported-media-type", "Unsupported media type", "Content-Type", type);
     }
 
-    static DocumentForm of(String text) {
+    static ConfigFormat of(String text) {
         return ConfigText.isJson(text) ? JSON : YAML;
     }
 
@@ -47,8 +47,8 @@ enum DocumentForm {
     }
 
     /** The client's preferred format. Defaults to the text's own, or to YAML for single-line JSON, which is hard to read. */
-    static DocumentForm negotiate(HttpRequest request, String text) {
-        DocumentForm usual = text.indexOf('\n') < 0 ? YAML : of(text);
+    static ConfigFormat negotiate(HttpRequest request, String text) {
+        ConfigFormat usual = text.indexOf('\n') < 0 ? YAML : of(text);
         if (request.getHeader(Accept.class).isEmpty()) {
             return usual;
         }
