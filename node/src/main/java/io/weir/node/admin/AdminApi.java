@@ -95,7 +95,7 @@ final class AdminApi {
                 .addWithBody("PUT", CERTIFICATE, ADMIN, "uploads a certificate to all nodes", certificates::put)
                 .add("DELETE", CERTIFICATE, ADMIN, "deletes an uploaded certificate", certificates::delete)
                 .add("POST", CERTIFICATE + "/order", ADMIN, "renews a certificate with ACME", certificates::order);
-        Guesses guesses = new Guesses(ports.limiters(), system.executionContext());
+        AdminLoginLimiter guesses = new AdminLoginLimiter(ports.limiters(), system.executionContext());
         callers = new AdminAuthenticator(ports.tokens(), ports.issuer(), guesses, listening);
         OwnHosts hosts = new OwnHosts(
                 listening.address(), listening.hosts(), listening.tls().isPresent());

@@ -39,12 +39,13 @@ final class AdminAuthenticator {
     private final AdminToken nodeToken;
     private final AdminTokens tokens;
     private final AdminIssuer issuer;
-    private final Guesses failedLogins;
+    private final AdminLoginLimiter failedLogins;
     private final CertificateRoles certificates;
     private final boolean certificateRequired;
     private final LongAdder wrong = new LongAdder();
 
-    AdminAuthenticator(AdminTokens tokens, AdminIssuer issuer, Guesses guesses, AdminListenerSettings listening) {
+    AdminAuthenticator(
+            AdminTokens tokens, AdminIssuer issuer, AdminLoginLimiter guesses, AdminListenerSettings listening) {
         this.nodeToken = listening.token();
         this.tokens = tokens;
         this.issuer = issuer;
@@ -75,7 +76,7 @@ final class AdminAuthenticator {
             }
             return CompletableFuture.completedFuture(caller.orElseThrow(() -> Errors.unknown(false)));
         }
-        String key = addressOf(request).map(Guesses::key).orElse("");
+        String key = addressOf(request).map(AdminLoginLimiter::key).orElse("");
         long pause = failedLogins.blockedNanos(key, System.nanoTime());
         if (pause > 0) {
             throw Errors.tooManyGuesses(pause);

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
  * Slows brute-force attacks. Invalid credentials count against an exact cluster-wide limit per address. An address that
  * exhausts it is blocked until a token is refilled. Thread-safe, never blocks.
  */
-final class Guesses {
+final class AdminLoginLimiter {
     /** The name cannot collide with that of a configured policy. */
     private static final Policy.RateLimit LIMIT = new Policy.RateLimit(
             "wrong credentials for the admin API",
@@ -34,7 +34,7 @@ final class Guesses {
     private final Executor executor;
     private final Map<String, Long> untilNanos = new ConcurrentHashMap<>();
 
-    Guesses(Limiters limiters, Executor executor) {
+    AdminLoginLimiter(Limiters limiters, Executor executor) {
         this.limiter = limiters.of(LIMIT);
         this.executor = executor;
     }
