@@ -40,7 +40,7 @@ public final class AdminServer {
     private final CompletableFuture<ServerBinding> binding = new CompletableFuture<>();
     private volatile @Nullable AdminApi api;
 
-    private AdminServer(ActorSystem<?> system, AdminListenerSettings listening, Lifecycle lifecycle) {
+    private AdminServer(ActorSystem<?> system, AdminListenerSettings listening, NodeLifecycle lifecycle) {
         this.system = system;
         this.listening = listening;
         this.health = new HealthResource(system, lifecycle);
@@ -49,7 +49,7 @@ public final class AdminServer {
 
     /** Completes when the socket is bound, or fails with a {@link BindException} naming the address. */
     public static CompletionStage<AdminServer> bind(
-            ActorSystem<?> system, AdminListenerSettings listening, Lifecycle lifecycle) {
+            ActorSystem<?> system, AdminListenerSettings listening, NodeLifecycle lifecycle) {
         AdminServer server = new AdminServer(system, listening, lifecycle);
         ServerBuilder plain = server.at(listening.address());
         ServerBuilder builder = listening

@@ -27,10 +27,10 @@ final class HealthResource {
 
     private final ActorSystem<?> system;
     private final HealthChecks checks;
-    private final Lifecycle lifecycle;
+    private final NodeLifecycle lifecycle;
     private volatile @Nullable AdminServices ports;
 
-    HealthResource(ActorSystem<?> system, Lifecycle lifecycle) {
+    HealthResource(ActorSystem<?> system, NodeLifecycle lifecycle) {
         this.system = system;
         this.checks = new HealthChecks(
                 (ExtendedActorSystem) system.classicSystem(),

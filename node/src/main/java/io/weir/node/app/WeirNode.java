@@ -12,7 +12,7 @@ import io.weir.config.parse.Warnings;
 import io.weir.node.admin.AdminListenerSettings;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
-import io.weir.node.admin.Lifecycle;
+import io.weir.node.admin.NodeLifecycle;
 import io.weir.node.app.Main.Version;
 import io.weir.node.control.access.AdminTls;
 import io.weir.node.control.certificates.NodeCertificates;
@@ -81,7 +81,7 @@ final class WeirNode implements Rejoining.Node {
     private static final int MAX_TO_END_SECONDS = 50;
 
     private final AtomicBoolean asked = new AtomicBoolean();
-    private final Lifecycle lifecycle = new Lifecycle();
+    private final NodeLifecycle lifecycle = new NodeLifecycle();
     private Optional<AdminTls> adminTls = Optional.empty();
     private Sealing sealing = Sealing.IMPOSSIBLE;
     /** The listeners last logged. Written when a revision is activated. */

@@ -39,7 +39,7 @@ final class AdminClient implements AutoCloseable {
 
     /** The admin API of a node that has started. */
     static AdminServer serve(ActorSystem<?> system, AdminServices ports, AdminListenerSettings listening) {
-        Lifecycle lifecycle = new Lifecycle();
+        NodeLifecycle lifecycle = new NodeLifecycle();
         AdminServer server = AdminServer.bind(system, listening, lifecycle)
                 .toCompletableFuture()
                 .join();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HealthCheckTest {
     private final ActorSystem<?> system = AdminClient.system();
     private final FakeNode node = new FakeNode();
-    private final Lifecycle lifecycle = new Lifecycle();
+    private final NodeLifecycle lifecycle = new NodeLifecycle();
     private AdminServer server;
 
     @BeforeEach

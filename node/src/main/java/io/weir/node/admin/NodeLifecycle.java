@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import java.util.Optional;
 
 /** Tracks whether the node is starting or stopping, and so cannot take traffic. Thread-safe. */
-public final class Lifecycle {
+public final class NodeLifecycle {
     private volatile String pending = "the node is starting";
     private volatile boolean stopping;
 
