@@ -97,7 +97,7 @@ final class AdminApi {
                 .add("POST", CERTIFICATE + "/order", ADMIN, "renews a certificate with ACME", certificates::order);
         AdminLoginLimiter guesses = new AdminLoginLimiter(ports.limiters(), system.executionContext());
         callers = new AdminAuthenticator(ports.tokens(), ports.issuer(), guesses, listening);
-        OwnHosts hosts = new OwnHosts(
+        AdminHostGuard hosts = new AdminHostGuard(
                 listening.address(), listening.hosts(), listening.tls().isPresent());
         handler = new Reception(system, ports, hosts, callers, resources);
     }

@@ -28,12 +28,12 @@ final class Reception {
     private final AdminServices ports;
     private final AdminAuthenticator callers;
     private final Resources resources;
-    private final OwnHosts hosts;
+    private final AdminHostGuard hosts;
 
     Reception(
             ActorSystem<?> system,
             AdminServices ports,
-            OwnHosts hosts,
+            AdminHostGuard hosts,
             AdminAuthenticator callers,
             Resources resources) {
         this.system = system;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a browser can be made to send by a page from elsewhere does nothing. */
-class OwnHostsTest {
+class AdminHostGuardTest {
     private static final String DRAIN = "/v1/upstreams/orders/endpoints/127.0.0.1:9001/drain";
 
     private final FakeNode node = new FakeNode();

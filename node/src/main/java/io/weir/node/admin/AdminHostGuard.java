@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.headers.Host;
  * Protects against browser-based attacks: rejects foreign host names (DNS rebinding) and cross-origin changes (CSRF).
  * Immutable.
  */
-final class OwnHosts {
+final class AdminHostGuard {
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
 
     private final Set<String> configured;
@@ -25,11 +25,11 @@ final class OwnHosts {
     private final String scheme;
 
     /** @param hosts the configured host names */
-    OwnHosts(HostPort address, Iterable<String> hosts, boolean tls) {
+    AdminHostGuard(HostPort address, Iterable<String> hosts, boolean tls) {
         this.address = normalize(address.host());
         this.wildcard = this.address.equals("0.0.0.0") || this.address.equals("::");
         this.configured = java.util.stream.StreamSupport.stream(hosts.spliterator(), false)
-                .map(OwnHosts::normalize)
+                .map(AdminHostGuard::normalize)
                 .collect(Collectors.toUnmodifiableSet());
         this.scheme = tls ? "https" : "http";
     }
