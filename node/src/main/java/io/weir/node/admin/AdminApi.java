@@ -24,7 +24,7 @@ final class AdminApi {
     private static final String UNDRAIN = "/v1/upstreams/{upstream}/endpoints/{endpoint}/undrain";
     private static final String CERTIFICATE = "/v1/certificates/{name}";
 
-    private final Reception handler;
+    private final AdminRequestHandler handler;
     private final Resources resources = new Resources();
     private final AdminAuthenticator callers;
 
@@ -99,7 +99,7 @@ final class AdminApi {
         callers = new AdminAuthenticator(ports.tokens(), ports.issuer(), guesses, listening);
         AdminHostGuard hosts = new AdminHostGuard(
                 listening.address(), listening.hosts(), listening.tls().isPresent());
-        handler = new Reception(system, ports, hosts, callers, resources);
+        handler = new AdminRequestHandler(system, ports, hosts, callers, resources);
     }
 
     /** Number of requests with invalid credentials. */

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Authorizes and dispatches admin requests, and writes the audit log. Thread-safe. */
-final class Reception {
-    private static final Logger LOG = LoggerFactory.getLogger(Reception.class);
+final class AdminRequestHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminRequestHandler.class);
 
     private final ActorSystem<?> system;
     private final AdminServices ports;
@@ -30,7 +30,7 @@ final class Reception {
     private final Resources resources;
     private final AdminHostGuard hosts;
 
-    Reception(
+    AdminRequestHandler(
             ActorSystem<?> system,
             AdminServices ports,
             AdminHostGuard hosts,
