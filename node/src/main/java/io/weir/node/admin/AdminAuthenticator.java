@@ -59,7 +59,7 @@ final class AdminAuthenticator {
      *
      * @param attempt records an invalid credential
      * @return a stage that fails with the exceptions below if an issuer must be consulted
-     * @throws Refusal 403 if a certificate is missing or the holder has no role; 401 if unauthenticated; 429 after too
+     * @throws AdminException 403 if a certificate is missing or the holder has no role; 401 if unauthenticated; 429 after too
      *     many invalid credentials from the address; 503 while the issuer's keys are unavailable
      */
     CompletionStage<AdminCaller> authenticate(HttpRequest request, AuditEventBuilder attempt) {
@@ -109,7 +109,7 @@ final class AdminAuthenticator {
         throw wrong(key, attempt, true);
     }
 
-    private Refusal wrong(String key, AuditEventBuilder attempt, boolean bearer) {
+    private AdminException wrong(String key, AuditEventBuilder attempt, boolean bearer) {
         failedLogins.recordFailure(key, System.nanoTime());
         wrong.increment();
         attempt.markAudited();
@@ -142,51 +142,52 @@ final class AdminAuthenticator {
     private static final class Errors {
         private Errors() {}
 
-        static Refusal certificateNeeded() {
-            return Refusal.of(
+        static AdminException certificateNeeded() {
+            return AdminException.of(
                     403,
                     "certificate-needed",
                     "A client certificate is required",
                     "The client sent no certificate (weir.admin.tls.required).");
         }
 
-        static Refusal noRole(String name) {
-            return Refusal.of(
+        static AdminException noRole(String name) {
+            return AdminException.of(
                     403,
                     "role-needed",
                     "Access denied",
                     "The token of " + name + " is valid, but grants no role (weir.admin.oidc).");
         }
 
-        static Refusal issuerUnavailable() {
+        static AdminException issuerUnavailable() {
             Problem problem = new Problem(
                     503,
                     "authentication-unavailable",
                     "The token cannot be verified now",
                     "The keys of weir.admin.oidc.issuer are not available.");
-            return new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
+            return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
         }
 
-        static Refusal unknown(boolean bearer) {
+        static AdminException unknown(boolean bearer) {
             String challenge = "Bearer realm=\"weir\"" + (bearer ? ", error=\"invalid_token\"" : "");
             Problem problem = new Problem(
                     401,
                     "unauthorized",
                     "A token is required",
                     bearer ? "The token is not valid." : "The request carries no bearer token.");
-            return new Refusal(
+            return new AdminException(
                     ProblemReport.of(problem).at("Authorization", "Bearer and a token"),
                     AdminResponses.header("WWW-Authenticate", challenge));
         }
 
-        static Refusal tooManyGuesses(long pauseNanos) {
+        static AdminException tooManyGuesses(long pauseNanos) {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(pauseNanos) + 1;
             Problem problem = new Problem(
                     429,
                     "too-many-guesses",
                     "Too many failed authentication attempts",
                     "Requests from this address are rejected for " + seconds + " s.");
-            return new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", Long.toString(seconds)));
+            return new AdminException(
+                    ProblemReport.of(problem), AdminResponses.header("Retry-After", Long.toString(seconds)));
         }
     }
 

@@ -34,14 +34,14 @@ final class AdminHostGuard {
         this.scheme = tls ? "https" : "http";
     }
 
-    /** @throws Refusal 421 for a foreign host, 403 for a cross-origin change */
+    /** @throws AdminException 421 for a foreign host, 403 for a cross-origin change */
     void check(HttpRequest request) {
         Optional<Host> host = request.getHeader(Host.class);
         String name = host.map(said -> normalize(said.host().address())).orElse("");
         if (!isOwn(name)) {
             Problem problem =
                     new Problem(421, "wrong-host", "Unknown host", "The Host header is not a name of the admin API.");
-            throw new Refusal(
+            throw new AdminException(
                     ProblemReport.of(problem).at("Host", "the address of the admin API, or one of weir.admin.hosts"));
         }
         String method = request.method().value();
@@ -74,7 +74,7 @@ final class AdminHostGuard {
                     "cross-origin",
                     "Cross-origin request rejected",
                     "Browsers may send changes only from the origin of the admin API.");
-            throw new Refusal(
+            throw new AdminException(
                     ProblemReport.of(problem).at(foreignSite ? "Sec-Fetch-Site" : "Origin", "the same origin"));
         }
     }

@@ -25,7 +25,7 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
         for (Pair<String, String> parameter : parameters()) {
             if (!known.contains(parameter.first())) {
                 String expected = known.isEmpty() ? "no query" : String.join(", ", known);
-                throw Refusal.badRequest(parameter.first(), "There is no such query parameter.", expected);
+                throw AdminException.badRequest(parameter.first(), "There is no such query parameter.", expected);
             }
         }
     }
@@ -41,13 +41,13 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
     String requiredQuery(String name, String expected) {
         return query(name)
                 .filter(value -> !value.isEmpty())
-                .orElseThrow(() -> Refusal.badRequest(name, "The query parameter is missing.", expected));
+                .orElseThrow(() -> AdminException.badRequest(name, "The query parameter is missing.", expected));
     }
 
     boolean flag(String name) {
         String value = query(name).orElse("false");
         if (!value.equals("true") && !value.equals("false")) {
-            throw Refusal.badRequest(name, "\"" + value + "\" is not a boolean.", "true or false");
+            throw AdminException.badRequest(name, "\"" + value + "\" is not a boolean.", "true or false");
         }
         return value.equals("true");
     }
@@ -66,7 +66,7 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
         } catch (NumberFormatException e) {
             // Reported below.
         }
-        throw Refusal.badRequest(name, "\"" + value.get() + "\" is not a valid value.", expected);
+        throw AdminException.badRequest(name, "\"" + value.get() + "\" is not a valid value.", expected);
     }
 
     Optional<String> header(String name) {
@@ -77,7 +77,7 @@ record AdminRequest(HttpRequest request, Map<String, String> path, AdminCaller c
         try {
             return request.getUri().query().toList();
         } catch (RuntimeException e) {
-            throw Refusal.badRequest("query", "The query cannot be decoded.", "NAME=VALUE&…, percent-encoded");
+            throw AdminException.badRequest("query", "The query cannot be decoded.", "NAME=VALUE&…, percent-encoded");
         }
     }
 

@@ -91,7 +91,7 @@ final class AdminRequestHandler {
             if (current) {
                 told.complete(Done.getInstance());
             } else {
-                told.completeExceptionally(new Refusal(ProblemReport.of(Freshness.OUT_OF_DATE)));
+                told.completeExceptionally(new AdminException(ProblemReport.of(Freshness.OUT_OF_DATE)));
             }
         });
         return told;
@@ -146,30 +146,32 @@ final class AdminRequestHandler {
         return request.getUri().path() + query;
     }
 
-    private static Refusal noSuchPath(HttpRequest request) {
-        return Refusal.notFound("path", "There is no " + request.getUri().path() + ".", "a resource of /v1");
+    private static AdminException noSuchPath(HttpRequest request) {
+        return AdminException.notFound("path", "There is no " + request.getUri().path() + ".", "a resource of /v1");
     }
 
-    private static Refusal noSuchMethod(Resources.Found found) {
+    private static AdminException noSuchMethod(Resources.Found found) {
         String allowed = String.join(", ", found.methods());
         Problem problem = new Problem(405, "method-not-allowed", "Method not allowed", "");
-        return new Refusal(ProblemReport.of(problem).at("method", allowed), AdminResponses.header("Allow", allowed));
+        return new AdminException(
+                ProblemReport.of(problem).at("method", allowed), AdminResponses.header("Allow", allowed));
     }
 
-    private static Refusal roleNeeded(AdminCaller caller, AdminRole needed) {
+    private static AdminException roleNeeded(AdminCaller caller, AdminRole needed) {
         Problem problem = new Problem(
                 403,
                 "role-needed",
                 "Access denied",
                 caller.name() + " has the role " + caller.role().word() + ".");
-        return new Refusal(ProblemReport.of(problem).at("Authorization", "a token with the role " + needed.word()));
+        return new AdminException(
+                ProblemReport.of(problem).at("Authorization", "a token with the role " + needed.word()));
     }
 
     private HttpResponse errorResponse(HttpRequest request, Throwable failure, AuditEventBuilder attempt) {
         Throwable cause = failure instanceof CompletionException wrapper && wrapper.getCause() != null
                 ? wrapper.getCause()
                 : failure;
-        if (cause instanceof Refusal refusal) {
+        if (cause instanceof AdminException refusal) {
             attempt.rejected(refusal.report().type());
             if (refusal.report().status() != 413) {
                 // An unread body would block the connection's next request.

@@ -46,7 +46,8 @@ final class AuditResource {
                     .withOffsetSameInstant(ZoneOffset.UTC)
                     .format(TIME);
         } catch (DateTimeParseException e) {
-            throw Refusal.badRequest("since", "The value is not a valid time.", "a time such as 2027-01-31T00:00:00Z");
+            throw AdminException.badRequest(
+                    "since", "The value is not a valid time.", "a time such as 2027-01-31T00:00:00Z");
         }
     }
 }

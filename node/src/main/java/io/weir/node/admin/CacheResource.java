@@ -74,7 +74,7 @@ final class CacheResource {
         call.allowQuery("url", "prefix", "tag", "all");
         Purge purge = purgeOf(call);
         if (desk.count() >= MAX) {
-            throw Refusal.of(
+            throw AdminException.of(
                     409,
                     "too-many-purges",
                     "Too many purges",
@@ -94,15 +94,15 @@ final class CacheResource {
             asked.add(new Purge(Purge.Kind.ALL, ""));
         }
         if (asked.size() != 1) {
-            throw Refusal.badRequest("query", "The request has " + asked.size() + " purge selectors.", EXPECTED);
+            throw AdminException.badRequest("query", "The request has " + asked.size() + " purge selectors.", EXPECTED);
         }
         return asked.get(0);
     }
 
     private static Optional<String> address(AdminRequest call, String name) {
         return call.query(name).map(text -> CacheUrl.of(text)
-                .orElseThrow(() ->
-                        Refusal.badRequest(name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
+                .orElseThrow(() -> AdminException.badRequest(
+                        name, "The value is not a valid URL of at most 1024 characters.", ADDRESS)));
     }
 
     private static String tag(String tag) {
@@ -110,14 +110,14 @@ final class CacheResource {
                 && tag.length() <= MAX_LENGTH
                 && tag.chars().allMatch(c -> c > ' ' && c < 127 && c != ',');
         if (!good) {
-            throw Refusal.badRequest("tag", "The tag is invalid.", "visible ASCII without commas");
+            throw AdminException.badRequest("tag", "The tag is invalid.", "visible ASCII without commas");
         }
         return tag;
     }
 
     private static HttpResponse answer(PurgeDesk.Purged purged) {
         if (!purged.spread().stored()) {
-            throw Refusal.notStored();
+            throw AdminException.notStored();
         }
         return AdminResponses.json(
                 purged.spread().everywhere() ? 200 : 202,

@@ -88,26 +88,28 @@ final class CertificateResource {
                     done.everywhere() ? 200 : 202, new CertificatesReport.Changed(name, done.everywhere()));
         }
         if (outcome instanceof Outcome.Refused refused) {
-            throw Refusal.of(
+            throw AdminException.of(
                     422,
                     "unusable-certificate",
                     "The certificate cannot be used",
                     "Certificate " + name + ": " + refused.reason() + ".");
         }
         if (outcome instanceof Outcome.InUse used) {
-            throw Refusal.of(409, "certificate-in-use", "Conflict with the live configuration", used.reason() + ".");
+            throw AdminException.of(
+                    409, "certificate-in-use", "Conflict with the live configuration", used.reason() + ".");
         }
         if (outcome instanceof Outcome.NoSecret none) {
-            throw Refusal.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
+            throw AdminException.of(409, "no-cluster-secret", "Secrets cannot be stored", none.what());
         }
         if (outcome instanceof Outcome.Unavailable unavailable) {
-            throw Refusal.of(503, "not-stored", "The cluster did not store the change", unavailable.reason());
+            throw AdminException.of(503, "not-stored", "The cluster did not store the change", unavailable.reason());
         }
         throw unknown(name);
     }
 
-    private static Refusal unknown(String name) {
-        return Refusal.notFound("name", "There is no certificate \"" + name + "\".", "one of GET /v1/certificates");
+    private static AdminException unknown(String name) {
+        return AdminException.notFound(
+                "name", "There is no certificate \"" + name + "\".", "one of GET /v1/certificates");
     }
 
     /**
@@ -121,7 +123,7 @@ final class CertificateResource {
         private static final String PEM = "application/x-pem-file";
         private static final String TEXT = "PEM as a JSON string";
 
-        /** Completes exceptionally with a {@link Refusal} when it cannot be read. */
+        /** Completes exceptionally with a {@link AdminException} when it cannot be read. */
         static CompletionStage<CertificateBody> read(AdminRequest call, ActorSystem<?> system) {
             String type = call.request().entity().getContentType().mediaType().toString();
             return switch (type) {
@@ -132,7 +134,7 @@ final class CertificateResource {
                     JsonBody.read(call, system, MAX_BYTES, "chain", "key", "ocsp")
                             .thenApply(CertificateBody::of);
                 default ->
-                    throw new Refusal(ProblemReport.of(new Problem(
+                    throw new AdminException(ProblemReport.of(new Problem(
                                     415,
                                     "unsupported-media-type",
                                     "Not a valid certificate",
@@ -153,7 +155,7 @@ final class CertificateResource {
             try {
                 return Base64.getDecoder().decode(base64);
             } catch (IllegalArgumentException e) {
-                throw Refusal.badRequest("ocsp", "The value is not valid base64.", "a DER response in base64");
+                throw AdminException.badRequest("ocsp", "The value is not valid base64.", "a DER response in base64");
             }
         }
 
@@ -170,7 +172,7 @@ final class CertificateResource {
         /** The certificate name in the path. Rejects invalid names. */
         static String name(AdminRequest call) {
             return Quantities.name(call.segment("name"))
-                    .orElseThrow(() -> Refusal.badRequest(
+                    .orElseThrow(() -> AdminException.badRequest(
                             "name", "The name is invalid.", "a name of letters, digits, '.', '_' or '-', at most 100"));
         }
 

@@ -41,7 +41,8 @@ final class ClusterResource {
         call.allowQuery();
         String name = call.segment("name");
         if (!ports.cluster().forget(name)) {
-            throw Refusal.notFound("name", "No node of that name is cut off.", "one of cutOff in GET /v1/cluster");
+            throw AdminException.notFound(
+                    "name", "No node of that name is cut off.", "one of cutOff in GET /v1/cluster");
         }
         call.attempt().changed(List.of("node " + name + ": has ended"));
         return get(call);

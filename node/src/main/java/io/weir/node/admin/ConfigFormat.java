@@ -88,9 +88,10 @@ enum ConfigFormat {
         };
     }
 
-    private static Refusal refused(int status, String type, String title, String field, String said) {
-        return new Refusal(Refusal.of(status, type, title, "The media type \"" + said + "\" is not supported.")
-                .report()
-                .at(field, EXPECTED));
+    private static AdminException refused(int status, String type, String title, String field, String said) {
+        return new AdminException(
+                AdminException.of(status, type, title, "The media type \"" + said + "\" is not supported.")
+                        .report()
+                        .at(field, EXPECTED));
     }
 }

@@ -67,14 +67,14 @@ final class ConfigResource {
                 blocking);
     }
 
-    /** @throws Refusal while the node is starting and has not received the cluster's configuration */
+    /** @throws AdminException while the node is starting and has not received the cluster's configuration */
     static ConfigDesk.Live live(ConfigDesk desk) {
         ConfigDesk.Live live = desk.live();
         if (live.revision() == 0 && !desk.ready()) {
             String reason = desk.failure().isEmpty()
                     ? "it has not received the configuration of the cluster yet"
                     : desk.failure();
-            throw Refusal.of(503, "starting", "The node is starting", sentence(reason));
+            throw AdminException.of(503, "starting", "The node is starting", sentence(reason));
         }
         return live;
     }
@@ -117,7 +117,7 @@ final class ConfigResource {
         return desk.revision(call.segment("id"))
                 .thenApplyAsync(
                         found -> {
-                            String text = found.orElseThrow(() -> new Refusal(ProblemReport.of(new Problem(
+                            String text = found.orElseThrow(() -> new AdminException(ProblemReport.of(new Problem(
                                     404,
                                     "not-found",
                                     "This node does not have that revision",
@@ -159,7 +159,7 @@ final class ConfigResource {
         try {
             return new Configuration(text, document(desk.read(text, form.fileName())));
         } catch (HeapFullException e) {
-            throw Refusal.of(
+            throw AdminException.of(
                     413,
                     "configuration-too-large",
                     "Not enough memory for the configuration",
@@ -175,7 +175,7 @@ final class ConfigResource {
                     "invalid-document",
                     "Invalid configuration",
                     count + (count == 1 ? " mistake." : " mistakes.") + " Nothing was changed.");
-            return new Refusal(ProblemReport.of(problem)
+            return new AdminException(ProblemReport.of(problem)
                     .with(result.mistakes().stream()
                             .map(ConfigResource::mistake)
                             .toList()));
@@ -207,7 +207,7 @@ final class ConfigResource {
         if (outcome instanceof Outcome.Refused refused) {
             Problem problem =
                     new Problem(409, "cannot-be-staged", "A node cannot use the configuration", refused.reason());
-            throw new Refusal(ProblemReport.of(problem).by(refused.node()));
+            throw new AdminException(ProblemReport.of(problem).by(refused.node()));
         }
         if (outcome instanceof Outcome.Unknown unknown) {
             String before = "revision " + unknown.before();
@@ -217,14 +217,14 @@ final class ConfigResource {
                     "The outcome of the change is unknown",
                     sentence(unknown.reason()) + " Before it, " + before
                             + " was live: if GET /v1/config still has that, nothing was changed.");
-            throw new Refusal(ProblemReport.of(problem).at("ETag", EntityTags.of(unknown.before())));
+            throw new AdminException(ProblemReport.of(problem).at("ETag", EntityTags.of(unknown.before())));
         }
         Problem problem = new Problem(
                 503,
                 "not-replicated",
                 "The cluster cannot accept changes now",
                 sentence(((Outcome.Unavailable) outcome).reason()) + " Nothing was changed.");
-        throw new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
+        throw new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "5"));
     }
 
     private static String sentence(String reason) {
@@ -244,7 +244,7 @@ final class ConfigResource {
         Problem problem = ifMatch.isPresent()
                 ? new Problem(412, "revision-changed", "The configuration has changed", detail)
                 : new Problem(409, "concurrent-change", "Another request changed the configuration first", detail);
-        throw new Refusal(
+        throw new AdminException(
                 ProblemReport.of(problem).at(ifMatch.isPresent() ? "If-Match" : "", EntityTags.of(liveRevision)),
                 AdminResponses.header("ETag", EntityTags.of(liveRevision)));
     }
@@ -266,7 +266,7 @@ final class ConfigResource {
         /**
          * The base revision of a change; empty if the header is absent or {@code *}.
          *
-         * @throws Refusal if the header is not a single entity tag
+         * @throws AdminException if the header is not a single entity tag
          */
         static OptionalLong ifMatch(Optional<String> field) {
             if (field.isEmpty() || field.get().strip().equals("*")) {
@@ -274,7 +274,7 @@ final class ConfigResource {
             }
             Matcher tag = TAG.matcher(field.get().strip());
             if (!tag.matches()) {
-                throw Refusal.badRequest(
+                throw AdminException.badRequest(
                         "If-Match",
                         "The value is not the ETag of a revision.",
                         "the ETag that GET /v1/config returned, e.g. \"r12\"");

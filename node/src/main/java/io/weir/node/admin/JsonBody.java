@@ -34,7 +34,7 @@ final class JsonBody {
         this.object = object;
     }
 
-    /** Completes exceptionally with a {@link Refusal} when it is too large, not an object, or has unknown fields. */
+    /** Completes exceptionally with a {@link AdminException} when it is too large, not an object, or has unknown fields. */
     static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, String... fields) {
         return read(call, system, MAX_BYTES, fields);
     }
@@ -43,7 +43,7 @@ final class JsonBody {
     static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, long most, String... fields) {
         String type = call.request().entity().getContentType().mediaType().toString();
         if (!type.equals("application/json")) {
-            throw new Refusal(Refusal.of(
+            throw new AdminException(AdminException.of(
                             415,
                             "unsupported-media-type",
                             "Invalid JSON",
@@ -60,14 +60,14 @@ final class JsonBody {
         try {
             node = MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
-            throw Refusal.badRequest("body", "The body is not valid JSON.", expected);
+            throw AdminException.badRequest("body", "The body is not valid JSON.", expected);
         }
         if (!node.isObject()) {
-            throw Refusal.badRequest("body", "The body is not a JSON object.", expected);
+            throw AdminException.badRequest("body", "The body is not a JSON object.", expected);
         }
         node.fieldNames().forEachRemaining(name -> {
             if (!fields.contains(name)) {
-                throw Refusal.badRequest("body", "The body has an unknown field.", expected);
+                throw AdminException.badRequest("body", "The body has an unknown field.", expected);
             }
         });
         return new JsonBody(node);
@@ -76,7 +76,7 @@ final class JsonBody {
     /** Text without control characters, of 1 to {@code most} characters. */
     String text(String field, int most, String expected) {
         return optional(field, most, expected)
-                .orElseThrow(() -> Refusal.badRequest(field, "The field is missing.", expected));
+                .orElseThrow(() -> AdminException.badRequest(field, "The field is missing.", expected));
     }
 
     Optional<String> optional(String field, int most, String expected) {
@@ -86,7 +86,7 @@ final class JsonBody {
         }
         String text = value.isTextual() ? value.textValue() : "";
         if (text.isEmpty() || text.length() > most || text.chars().anyMatch(Character::isISOControl)) {
-            throw Refusal.badRequest(
+            throw AdminException.badRequest(
                     field,
                     "The value is not a string of 1 to " + most + " characters without control characters.",
                     expected);
@@ -100,7 +100,8 @@ final class JsonBody {
         if (!value.isTextual()
                 || value.textValue().isEmpty()
                 || value.textValue().length() > most) {
-            throw Refusal.badRequest(field, "The value is not a string of 1 to " + most + " characters.", expected);
+            throw AdminException.badRequest(
+                    field, "The value is not a string of 1 to " + most + " characters.", expected);
         }
         return value.textValue();
     }
@@ -117,7 +118,7 @@ final class JsonBody {
             } catch (DateTimeParseException e) {
                 // Reported below.
             }
-            throw Refusal.badRequest(field, "The time is invalid or out of range.", expected);
+            throw AdminException.badRequest(field, "The time is invalid or out of range.", expected);
         });
     }
 }

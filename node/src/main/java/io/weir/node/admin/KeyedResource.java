@@ -41,7 +41,7 @@ final class KeyedResource {
                         Stream.of(limit), limit.plans().keySet().stream().map(limit::ofPlan)))
                 .filter(limit -> limit.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> Refusal.notFound(
+                .orElseThrow(() -> AdminException.notFound(
                         "policy",
                         "There is no rate-limit policy \"" + name + "\".",
                         "the name of a rate-limit policy, or NAME/PLAN"));
@@ -56,7 +56,7 @@ final class KeyedResource {
         Upstream known = ports.config().live().document().upstreams().stream()
                 .filter(candidate -> candidate.name().equals(upstream))
                 .findFirst()
-                .orElseThrow(() -> Refusal.notFound(
+                .orElseThrow(() -> AdminException.notFound(
                         "upstream", "There is no upstream \"" + upstream + "\".", "a name of GET /v1/upstreams"));
         return ports.sessions()
                 .sessions(upstream, most)
@@ -74,14 +74,14 @@ final class KeyedResource {
                 case HEADER, QUERY, PATH, CLAIM, ROUTE -> plain;
                 case ADDRESS ->
                     address(text)
-                            .orElseThrow(() -> Refusal.badRequest(
+                            .orElseThrow(() -> AdminException.badRequest(
                                     "key", "\"" + text + "\" is not an address.", "an IPv4 or IPv6 address"));
                 // Anonymous clients are counted by address.
                 case CONSUMER ->
                     consumers.stream().anyMatch(consumer -> consumer.name().equals(text))
                             ? plain
                             : address(text)
-                                    .orElseThrow(() -> Refusal.notFound(
+                                    .orElseThrow(() -> AdminException.notFound(
                                             "key",
                                             "There is no consumer \"" + text + "\".",
                                             "a consumer's name, or the address of an anonymous client"));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Resources {
     private final List<Resource> resources = new ArrayList<>();
 
-    /** Handles a request. May throw a {@link Refusal}. */
+    /** Handles a request. May throw a {@link AdminException}. */
     interface Handler {
         CompletionStage<HttpResponse> handle(AdminRequest call);
     }

@@ -56,7 +56,7 @@ final class RevocationResource {
             String value = value(kind, body);
             Optional<Instant> expires = body.future("expires", now).or(() -> defaultExpiry(kind, now));
             if (desk.count() >= MAX && desk.find(desk.idOf(kind, value)).isEmpty()) {
-                throw Refusal.of(
+                throw AdminException.of(
                         409,
                         "too-many-revocations",
                         "Too many revocations",
@@ -73,7 +73,7 @@ final class RevocationResource {
         call.allowQuery();
         String id = call.segment("id");
         if (desk.find(id).isEmpty()) {
-            throw Refusal.notFound("id", "There is no such revocation.", "an id of GET /v1/revocations");
+            throw AdminException.notFound("id", "There is no such revocation.", "an id of GET /v1/revocations");
         }
         call.attempt().changed(List.of("revocation " + id + ": removed"));
         return desk.restore(id).thenApply(spread -> answer(id, spread));
@@ -81,7 +81,7 @@ final class RevocationResource {
 
     private static HttpResponse answer(String id, Spread spread) {
         if (!spread.stored()) {
-            throw Refusal.notStored();
+            throw AdminException.notStored();
         }
         return AdminResponses.json(
                 spread.everywhere() ? 200 : 202,
@@ -95,7 +95,7 @@ final class RevocationResource {
                 return kind;
             }
         }
-        throw Refusal.badRequest("kind", "There is no such kind.", KINDS);
+        throw AdminException.badRequest("kind", "There is no such kind.", KINDS);
     }
 
     private static String value(Kind kind, JsonBody body) {
@@ -107,7 +107,8 @@ final class RevocationResource {
         }
         String hash = value.toLowerCase(Locale.ROOT);
         if (hash.length() != 64 || !hash.chars().allMatch(c -> Character.digit(c, 16) >= 0 && c < 128)) {
-            throw Refusal.badRequest("value", "The value is not 64 hex digits. Never send the key itself.", expected);
+            throw AdminException.badRequest(
+                    "value", "The value is not 64 hex digits. Never send the key itself.", expected);
         }
         return hash;
     }

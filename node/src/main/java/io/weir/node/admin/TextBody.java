@@ -18,7 +18,7 @@ final class TextBody {
 
     private TextBody() {}
 
-    /** Completes exceptionally with a {@link Refusal} if the body is too large or not UTF-8. */
+    /** Completes exceptionally with a {@link AdminException} if the body is too large or not UTF-8. */
     static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system) {
         return read(request, system, MAX_BYTES);
     }
@@ -44,7 +44,7 @@ final class TextBody {
         try {
             return ConfigText.stripBom(decoded(entity.getData().toArrayUnsafe()));
         } catch (CharacterCodingException e) {
-            throw Refusal.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
+            throw AdminException.badRequest("body", "The body is not UTF-8 text.", "text in UTF-8");
         }
     }
 
@@ -59,7 +59,7 @@ final class TextBody {
                         .toString();
     }
 
-    private static Refusal tooLarge(long most) {
-        return Refusal.of(413, "content-too-large", "The body is too large", "The limit is " + most + " bytes.");
+    private static AdminException tooLarge(long most) {
+        return AdminException.of(413, "content-too-large", "The body is too large", "The limit is " + most + " bytes.");
     }
 }

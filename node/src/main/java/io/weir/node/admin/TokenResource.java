@@ -44,14 +44,14 @@ final class TokenResource {
         call.allowQuery();
         return JsonBody.read(call, system, "name", "role", "expires").thenCompose(body -> {
             String name = Quantities.name(body.text("name", MAX_NAME_LENGTH, NAMES))
-                    .orElseThrow(() -> Refusal.badRequest("name", "The name is invalid.", NAMES));
+                    .orElseThrow(() -> AdminException.badRequest("name", "The name is invalid.", NAMES));
             AdminRole role = AdminRole.of(body.text("role", MAX_NAME_LENGTH, ROLES))
-                    .orElseThrow(() -> Refusal.badRequest("role", "There is no such role.", ROLES));
+                    .orElseThrow(() -> AdminException.badRequest("role", "There is no such role.", ROLES));
             Optional<Instant> expires = body.future("expires", Instant.now());
             List<Token> known = tokens.list();
             if (name.equals(AdminTokens.NODE_HOLDER)
                     || known.stream().anyMatch(token -> token.name().equals(name))) {
-                throw new Refusal(Refusal.of(
+                throw new AdminException(AdminException.of(
                                 409,
                                 "name-taken",
                                 "The token name is already in use",
@@ -60,7 +60,7 @@ final class TokenResource {
                         .at("name", NAMES));
             }
             if (known.size() >= MAX) {
-                throw Refusal.of(409, "too-many-tokens", "Too many tokens", "Revoke unused tokens.");
+                throw AdminException.of(409, "too-many-tokens", "Too many tokens", "Revoke unused tokens.");
             }
             call.attempt().changed(List.of("token " + name + " (" + role.word() + "): added"));
             return tokens.create(name, role, expires, call.caller().name()).thenApply(TokenResource::issued);
@@ -69,7 +69,7 @@ final class TokenResource {
 
     private static HttpResponse issued(AdminTokens.Issued issued) {
         if (!issued.spread().stored()) {
-            throw Refusal.notStored();
+            throw AdminException.notStored();
         }
         return AdminResponses.json(
                 issued.spread().everywhere() ? 201 : 202,
@@ -86,11 +86,11 @@ final class TokenResource {
         Token token = tokens.list().stream()
                 .filter(known -> known.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> Refusal.notFound("id", "There is no such token.", "an id of GET /v1/tokens"));
+                .orElseThrow(() -> AdminException.notFound("id", "There is no such token.", "an id of GET /v1/tokens"));
         boolean ofNode = id.startsWith(AdminTokens.NODE_ID);
         if (ofNode
                 && cluster.members().stream().anyMatch(member -> member.name().equals(token.by()))) {
-            throw Refusal.of(
+            throw AdminException.of(
                     409,
                     "token-in-use",
                     "The token belongs to a node",
@@ -101,7 +101,7 @@ final class TokenResource {
         call.attempt().changed(List.of("token " + name + " (" + token.role().word() + "): removed"));
         return tokens.revoke(id).thenApply(spread -> {
             if (!spread.stored()) {
-                throw Refusal.notStored();
+                throw AdminException.notStored();
             }
             return AdminResponses.json(
                     spread.everywhere() ? 200 : 202,

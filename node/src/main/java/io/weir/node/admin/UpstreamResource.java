@@ -61,7 +61,8 @@ final class UpstreamResource {
                 switch (call.query(SESSIONS).orElse("stay")) {
                     case "stay" -> Drain.SESSIONS_STAY;
                     case "move" -> Drain.SESSIONS_MOVE;
-                    default -> throw Refusal.badRequest(SESSIONS, "The value is neither stay nor move.", "stay, move");
+                    default ->
+                        throw AdminException.badRequest(SESSIONS, "The value is neither stay nor move.", "stay, move");
                 };
         return set(call, drain);
     }
@@ -78,17 +79,17 @@ final class UpstreamResource {
             if (spread.isEmpty()
                     && config.live().document().upstreams().stream()
                             .noneMatch(there -> there.name().equals(upstream))) {
-                throw Refusal.notFound(
+                throw AdminException.notFound(
                         "upstream", "There is no upstream \"" + upstream + "\".", "an upstream of GET /v1/upstreams");
             }
             if (spread.isEmpty()) {
-                throw Refusal.notFound(
+                throw AdminException.notFound(
                         "endpoint",
                         "The upstream \"" + upstream + "\" has no endpoint \"" + endpoint + "\".",
                         "an endpoint of GET /v1/upstreams, host:port");
             }
             if (!spread.get().stored()) {
-                throw Refusal.notStored();
+                throw AdminException.notStored();
             }
             return AdminResponses.json(
                     spread.get().everywhere() ? 200 : 202,

@@ -37,8 +37,8 @@ final class VersionResource {
         Api api = live.document().apis().stream()
                 .filter(one -> one.name().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        Refusal.notFound("api", "There is no api \"" + name + "\".", "one of apis of GET /v1/config"));
+                .orElseThrow(() -> AdminException.notFound(
+                        "api", "There is no api \"" + name + "\".", "one of apis of GET /v1/config"));
         return traffic.traffic().thenApply(all -> AdminResponses.json(200, report(api, live.revision(), all)));
     }
 

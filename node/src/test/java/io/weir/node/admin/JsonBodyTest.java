@@ -26,7 +26,7 @@ class JsonBodyTest {
                 body.optional("role", 64, "x");
                 body.future("expires", Instant.parse("2026-01-01T00:00:00Z"));
                 read++;
-            } catch (Refusal refusal) {
+            } catch (AdminException refusal) {
                 assertThat(refusal.report().status())
                         .as("seed " + seed + ": " + text)
                         .isEqualTo(400);
@@ -47,7 +47,7 @@ class JsonBodyTest {
         try {
             JsonBody.parse(text, FIELDS).text("name", 64, "a name");
             return false;
-        } catch (Refusal refusal) {
+        } catch (AdminException refusal) {
             return refusal.report().status() == 400;
         }
     }

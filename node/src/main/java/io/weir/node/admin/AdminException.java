@@ -6,32 +6,32 @@ import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 
 /** Aborts an admin request with a problem response. */
-final class Refusal extends RuntimeException {
+final class AdminException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final transient ProblemReport report;
     private final transient List<HttpHeader> headers;
 
-    Refusal(ProblemReport report, HttpHeader... headers) {
+    AdminException(ProblemReport report, HttpHeader... headers) {
         super(report.title(), null, false, false);
         this.report = report;
         this.headers = List.of(headers);
     }
 
     /** A 400 error naming the invalid part and the expected value. */
-    static Refusal badRequest(String field, String detail, String expected) {
+    static AdminException badRequest(String field, String detail, String expected) {
         Problem problem = new Problem(400, "bad-request", "Malformed request", detail);
-        return new Refusal(ProblemReport.of(problem).at(field, expected));
+        return new AdminException(ProblemReport.of(problem).at(field, expected));
     }
 
-    static Refusal notFound(String field, String detail, String expected) {
+    static AdminException notFound(String field, String detail, String expected) {
         Problem problem = new Problem(404, "not-found", "Not found", detail);
-        return new Refusal(ProblemReport.of(problem).at(field, expected));
+        return new AdminException(ProblemReport.of(problem).at(field, expected));
     }
 
-    static Refusal of(int status, String type, String title, String detail) {
-        return new Refusal(ProblemReport.of(new Problem(status, type, title, detail)));
+    static AdminException of(int status, String type, String title, String detail) {
+        return new AdminException(ProblemReport.of(new Problem(status, type, title, detail)));
     }
 
     ProblemReport report() {
@@ -42,12 +42,12 @@ final class Refusal extends RuntimeException {
         return headers;
     }
 
-    static Refusal notStored() {
+    static AdminException notStored() {
         Problem problem = new Problem(
                 503,
                 "not-stored",
                 "The change could not be stored",
                 "This node could not write the change to disk. It is not in effect.");
-        return new Refusal(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
+        return new AdminException(ProblemReport.of(problem), AdminResponses.header("Retry-After", "2"));
     }
 }
