@@ -25,7 +25,7 @@ final class AdminApi {
     private static final String CERTIFICATE = "/v1/certificates/{name}";
 
     private final AdminRequestHandler handler;
-    private final Resources resources = new Resources();
+    private final AdminRoutes resources = new AdminRoutes();
     private final AdminAuthenticator callers;
 
     /** @param adminAddress where it is served, for {@code GET /v1/nodes/self} */
@@ -107,7 +107,7 @@ final class AdminApi {
         return callers.wrongCredentials();
     }
 
-    Resources resources() {
+    AdminRoutes resources() {
         return resources;
     }
 

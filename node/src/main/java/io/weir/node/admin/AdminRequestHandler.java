@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.node.admin.AdminRequest.AdminCaller;
-import io.weir.node.admin.Resources.Resource;
+import io.weir.node.admin.AdminRoutes.Resource;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;
 import io.weir.node.state.Freshness;
@@ -27,7 +27,7 @@ final class AdminRequestHandler {
     private final ActorSystem<?> system;
     private final AdminServices ports;
     private final AdminAuthenticator callers;
-    private final Resources resources;
+    private final AdminRoutes resources;
     private final AdminHostGuard hosts;
 
     AdminRequestHandler(
@@ -35,7 +35,7 @@ final class AdminRequestHandler {
             AdminServices ports,
             AdminHostGuard hosts,
             AdminAuthenticator callers,
-            Resources resources) {
+            AdminRoutes resources) {
         this.system = system;
         this.ports = ports;
         this.hosts = hosts;
@@ -64,7 +64,7 @@ final class AdminRequestHandler {
     private CompletionStage<HttpResponse> dispatch(HttpRequest request, AuditEventBuilder attempt) {
         List<String> segments = new ArrayList<>();
         request.getUri().pathSegments().forEach(segments::add);
-        Resources.Found found = resources.find(request.method().value(), segments);
+        AdminRoutes.Found found = resources.find(request.method().value(), segments);
         Resource resource = found.resource();
         if (resource == null || !resource.reads()) {
             // Discard the unused body.
@@ -98,7 +98,7 @@ final class AdminRequestHandler {
     }
 
     private CompletionStage<HttpResponse> dispatch(
-            HttpRequest request, Resources.Found found, AdminCaller caller, AuditEventBuilder attempt) {
+            HttpRequest request, AdminRoutes.Found found, AdminCaller caller, AuditEventBuilder attempt) {
         attempt.by(caller);
         Resource resource = found.resource();
         if (resource == null) {
@@ -150,7 +150,7 @@ final class AdminRequestHandler {
         return AdminException.notFound("path", "There is no " + request.getUri().path() + ".", "a resource of /v1");
     }
 
-    private static AdminException noSuchMethod(Resources.Found found) {
+    private static AdminException noSuchMethod(AdminRoutes.Found found) {
         String allowed = String.join(", ", found.methods());
         Problem problem = new Problem(405, "method-not-allowed", "Method not allowed", "");
         return new AdminException(

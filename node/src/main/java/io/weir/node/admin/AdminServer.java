@@ -143,7 +143,7 @@ public final class AdminServer {
     }
 
     /** The endpoint table. The server must be open. */
-    Resources resources() {
+    AdminRoutes resources() {
         return Objects.requireNonNull(api).resources();
     }
 

@@ -74,7 +74,7 @@ final class AdminClient implements AutoCloseable {
     }
 
     /** What can be asked. */
-    Resources resources() {
+    AdminRoutes resources() {
         return server.resources();
     }
 

@@ -13,7 +13,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
 /** The endpoint table: method, path, required role, summary and handler. It has a few dozen entries and is searched linearly. */
-final class Resources {
+final class AdminRoutes {
     private final List<Resource> resources = new ArrayList<>();
 
     /** Handles a request. May throw a {@link AdminException}. */
@@ -47,19 +47,19 @@ final class Resources {
     record Found(@Nullable Resource resource, Map<String, String> path, Set<String> methods) {}
 
     /** @param path a name in braces stands for any one segment: {@code /v1/upstreams/{upstream}} */
-    Resources add(String method, String path, AdminRole role, String summary, Handler handler) {
+    AdminRoutes add(String method, String path, AdminRole role, String summary, Handler handler) {
         resources.add(new Resource(method, path, Optional.of(role), false, summary, handler));
         return this;
     }
 
     /** Adds an endpoint that reads its body with {@link JsonBody} or {@link TextBody}. */
-    Resources addWithBody(String method, String path, AdminRole role, String summary, Handler handler) {
+    AdminRoutes addWithBody(String method, String path, AdminRole role, String summary, Handler handler) {
         resources.add(new Resource(method, path, Optional.of(role), true, summary, handler));
         return this;
     }
 
     /** A GET that needs no token. */
-    Resources addPublic(String path, String summary, Handler handler) {
+    AdminRoutes addPublic(String path, String summary, Handler handler) {
         resources.add(new Resource("GET", path, Optional.empty(), false, summary, handler));
         return this;
     }
