@@ -11,10 +11,10 @@ final class BusyThreads {
     private BusyThreads() {}
 
     /** Stack traces of the threads running actor or gateway code. Idle threads are omitted. */
-    static String told() {
+    static String dump() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .filter(thread -> isBusy(thread.getValue()))
-                .map(BusyThreads::told)
+                .map(BusyThreads::dump)
                 .collect(Collectors.joining());
     }
 
@@ -25,7 +25,7 @@ final class BusyThreads {
                         || name.startsWith("io.weir.") && !name.startsWith(BusyThreads.class.getPackageName()));
     }
 
-    private static String told(Map.Entry<Thread, StackTraceElement[]> thread) {
+    private static String dump(Map.Entry<Thread, StackTraceElement[]> thread) {
         String where = Arrays.stream(thread.getValue())
                 .limit(FRAMES)
                 .map(frame -> "\n    at " + frame)

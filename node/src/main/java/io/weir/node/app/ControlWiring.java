@@ -9,7 +9,7 @@ import io.weir.config.parse.Configuration;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminServices;
 import io.weir.node.admin.AdminServices.NodeInfo;
-import io.weir.node.app.Main.Version;
+import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.control.access.ClusterTokens;
 import io.weir.node.control.acme.AcmeOrders;
 import io.weir.node.control.audit.ClusterAudit;
@@ -156,7 +156,7 @@ final class ControlWiring {
                 revocations.board().freshness(),
                 revocations.freshness(),
                 settings.isolated() == IsolationMode.REFUSE_CREDENTIALS,
-                new MissedChanges(membership, config, revocations, purges, tokens)));
+                new ClusterResync(membership, config, revocations, purges, tokens)));
         ClusterHealth health =
                 ClusterHealth.start(system, settings.name(), snapshots, dataPlane, dataPlane, sessions::returning);
         telemetry.watch(membership.view(), config, health);
@@ -179,7 +179,7 @@ final class ControlWiring {
                 keys.certificates(), keys.kept(), orders, system.dispatchers().lookup(DispatcherSelector.blocking()));
         NodeInfo facts = new NodeInfo(
                 settings.name(),
-                Version.text(),
+                BuildVersion.text(),
                 EnumNames.of(settings.profile()),
                 dataPlane.transport(),
                 dataPlane.tls(),
@@ -225,7 +225,7 @@ final class ControlWiring {
     }
 
     /** Resynchronizes cluster state after this node was absent. Used by one thread. */
-    private static final class MissedChanges implements AbsenceWatch.Cluster {
+    private static final class ClusterResync implements AbsenceWatch.Cluster {
         private static final int NONE = -1;
 
         private final Membership membership;
@@ -239,7 +239,7 @@ final class ControlWiring {
         /** Number of the absence for which confirmation is in progress. */
         private volatile int asked = NONE;
 
-        MissedChanges(
+        ClusterResync(
                 Membership membership,
                 ConfigControl config,
                 ClusterRevocations revocations,

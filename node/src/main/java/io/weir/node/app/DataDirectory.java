@@ -83,7 +83,7 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /** Records that the node is in a cluster and its data is in sync. */
-    static void keepInStep(Path folder, Instant now) {
+    static void recordContact(Path folder, Instant now) {
         Path contact = folder.resolve(LAST_CONTACT);
         try {
             if (Files.notExists(contact)) {

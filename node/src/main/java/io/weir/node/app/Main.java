@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "weir",
         description = "A clustered API gateway and load balancer.",
         mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
+        versionProvider = Main.BuildVersion.class,
         subcommands = {
             NodeCommand.class,
             PrepareCommand.class,
@@ -119,9 +119,9 @@ public final class Main {
     }
 
     /** The version of this build, from the jar's manifest; {@code development} when run from class files. */
-    static final class Version implements IVersionProvider {
+    static final class BuildVersion implements IVersionProvider {
         static String text() {
-            String version = Main.Version.class.getPackage().getImplementationVersion();
+            String version = Main.BuildVersion.class.getPackage().getImplementationVersion();
             return version == null ? "development" : version;
         }
 

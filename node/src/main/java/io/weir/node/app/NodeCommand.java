@@ -67,7 +67,7 @@ final class NodeCommand implements Callable<Integer> {
         } catch (SettingsException e) {
             e.problems().forEach(System.err::println);
             return CALLED_WRONGLY;
-        } catch (UnusableDocument e) {
+        } catch (InvalidConfigException e) {
             e.lines.forEach(System.err::println);
             return CALLED_WRONGLY;
         } catch (IOException | RuntimeException e) {
@@ -82,9 +82,9 @@ final class NodeCommand implements Callable<Integer> {
             ParseResult result = ConfigReader.read(text, file.toString());
             return result.document()
                     .map(document -> new Configuration(text, document))
-                    .orElseThrow(() -> new UnusableDocument(ConfigChecker.lines(result, file.toString())));
+                    .orElseThrow(() -> new InvalidConfigException(ConfigChecker.lines(result, file.toString())));
         } catch (IOException e) {
-            throw new UnusableDocument(List.of(String.valueOf(e.getMessage())));
+            throw new InvalidConfigException(List.of(String.valueOf(e.getMessage())));
         }
     }
 
@@ -98,11 +98,11 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     /** The configuration file named in the settings is missing or invalid. */
-    private static final class UnusableDocument extends RuntimeException {
+    private static final class InvalidConfigException extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final transient List<String> lines;
 
-        UnusableDocument(List<String> lines) {
+        InvalidConfigException(List<String> lines) {
             super(String.join("\n", lines));
             this.lines = List.copyOf(lines);
         }

@@ -45,7 +45,7 @@ final class PeerWiring {
         HostPort address = new HostPort(settings.address().host(), settings.peerPort());
         try {
             int port = dataPlane.openDoor(address, server, tls).getPort();
-            peers.open(port, statuses, way(tls));
+            peers.open(port, statuses, clientTls(tls));
             caches.share(peers);
             LOG.info("other nodes request cached responses at {}:{}", address.host(), port);
         } catch (StagingException e) {
@@ -64,7 +64,7 @@ final class PeerWiring {
         return new PeerTls(credential::peers);
     }
 
-    private static Function<String, Optional<BackendTls>> way(@Nullable PeerTls tls) {
+    private static Function<String, Optional<BackendTls>> clientTls(@Nullable PeerTls tls) {
         return host -> tls == null ? Optional.empty() : Optional.of(tls.to(host));
     }
 }

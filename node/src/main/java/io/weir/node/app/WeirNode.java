@@ -13,7 +13,7 @@ import io.weir.node.admin.AdminListenerSettings;
 import io.weir.node.admin.AdminServer;
 import io.weir.node.admin.AdminToken;
 import io.weir.node.admin.NodeLifecycle;
-import io.weir.node.app.Main.Version;
+import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.control.access.AdminTls;
 import io.weir.node.control.certificates.NodeCertificates;
 import io.weir.node.control.membership.DurableData;
@@ -62,9 +62,9 @@ import scala.concurrent.ExecutionContextExecutor;
 final class WeirNode implements Rejoining.Node {
     private static final Logger LOG = LoggerFactory.getLogger(WeirNode.class);
     /** How often cluster contact is recorded, and so the precision of the measured downtime. */
-    private static final Duration IN_STEP = Duration.ofMinutes(10);
+    private static final Duration CONTACT_INTERVAL = Duration.ofMinutes(10);
 
-    private static final Duration LOOK_AT_FILES = Duration.ofSeconds(5);
+    private static final Duration FILE_POLL_INTERVAL = Duration.ofSeconds(5);
     /** Returned by {@link #run} when the node may rejoin. */
     static final int REMOVED_BY_OTHERS = 3;
 
@@ -78,9 +78,9 @@ final class WeirNode implements Rejoining.Node {
     /** Starts after coordinated shutdown, whose phases have their own timeouts. */
     private static final int LAST_GRACE_SECONDS = 2;
 
-    private static final int MAX_TO_END_SECONDS = 50;
+    private static final int MAX_SHUTDOWN_SECONDS = 50;
 
-    private final AtomicBoolean asked = new AtomicBoolean();
+    private final AtomicBoolean stopRequested = new AtomicBoolean();
     private final NodeLifecycle lifecycle = new NodeLifecycle();
     private Optional<AdminTls> adminTls = Optional.empty();
     private Sealing sealing = Sealing.IMPOSSIBLE;
@@ -105,7 +105,7 @@ final class WeirNode implements Rejoining.Node {
     public int run() throws IOException {
         LOG.info(
                 "weir {} on Java {}, node {}, profile {}",
-                Version.text(),
+                BuildVersion.text(),
                 Runtime.version().feature(),
                 settings.name(),
                 settings.profile().name().toLowerCase(java.util.Locale.ROOT));
@@ -124,9 +124,9 @@ final class WeirNode implements Rejoining.Node {
             DurableData durable = DataDirectory.durable(settings.dataDir(), Instant.now());
             Membership own = Membership.start(settings, durable);
             membership = own;
-            own.beforeLeaving("end in time", () -> endInTime(own));
+            own.beforeLeaving("end in time", () -> enforceShutdownDeadline(own));
             try {
-                if (asked.get()) { // before there was anything to leave
+                if (stopRequested.get()) { // before there was anything to leave
                     own.leave();
                     own.whenEnded().toCompletableFuture().join();
                 } else {
@@ -142,7 +142,7 @@ final class WeirNode implements Rejoining.Node {
                 LOG.debug("stopped or removed while it started", e);
             }
         }
-        return ended();
+        return exitStatus();
     }
 
     /** Runs before anything is started, to fail fast on an unusable file. */
@@ -174,7 +174,7 @@ final class WeirNode implements Rejoining.Node {
                 .toCompletableFuture()
                 .join();
         settings.healthAddress().ifPresent(wanted -> serveHealth(admin, wanted));
-        Optional<String> others = lookedFor(settings.cluster());
+        Optional<String> others = discoveryTarget(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
         Membership.warning(settings.cluster()).ifPresent(LOG::warn);
         CompletableFuture<?> ended = own.whenEnded().toCompletableFuture();
@@ -201,8 +201,8 @@ final class WeirNode implements Rejoining.Node {
                     .scheduler()
                     .scheduleAtFixedRate(
                             Duration.ZERO,
-                            IN_STEP,
-                            () -> keepInStep(own),
+                            CONTACT_INTERVAL,
+                            () -> recordContact(own),
                             own.system().dispatchers().lookup(DispatcherSelector.blocking()));
             ended.join();
             dataPlane.stop().toCompletableFuture().join();
@@ -214,9 +214,9 @@ final class WeirNode implements Rejoining.Node {
         CompletableFuture.anyOf(own.whenUp().toCompletableFuture(), ended).join();
     }
 
-    private void keepInStep(Membership own) {
+    private void recordContact(Membership own) {
         if (own.view().up() && !own.view().isolated()) {
-            DataDirectory.keepInStep(settings.dataDir(), Instant.now());
+            DataDirectory.recordContact(settings.dataDir(), Instant.now());
         }
     }
 
@@ -226,7 +226,7 @@ final class WeirNode implements Rejoining.Node {
     }
 
     /** Empty for a single-node cluster. */
-    private static Optional<String> lookedFor(NodeSettings.Cluster cluster) {
+    private static Optional<String> discoveryTarget(NodeSettings.Cluster cluster) {
         return cluster.discoveryService()
                 .map(service -> "the others behind " + service)
                 .or(() -> Optional.of(cluster.seeds())
@@ -271,10 +271,15 @@ final class WeirNode implements Rejoining.Node {
         Secrets secrets = keys.secrets();
         ExecutionContextExecutor blocking = own.system().dispatchers().lookup(DispatcherSelector.blocking());
         BackendTlsCompiler backendTls = new BackendTlsCompiler(tls, blocking);
-        own.system().scheduler().scheduleAtFixedRate(LOOK_AT_FILES, LOOK_AT_FILES, backendTls::refresh, blocking);
-        own.system().scheduler().scheduleAtFixedRate(LOOK_AT_FILES, LOOK_AT_FILES, dataPlane::refreshTls, blocking);
-        adminTls.ifPresent(ownTls ->
-                own.system().scheduler().scheduleAtFixedRate(LOOK_AT_FILES, LOOK_AT_FILES, ownTls::refresh, blocking));
+        own.system()
+                .scheduler()
+                .scheduleAtFixedRate(FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, backendTls::refresh, blocking);
+        own.system()
+                .scheduler()
+                .scheduleAtFixedRate(FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, dataPlane::refreshTls, blocking);
+        adminTls.ifPresent(ownTls -> own.system()
+                .scheduler()
+                .scheduleAtFixedRate(FILE_POLL_INTERVAL, FILE_POLL_INTERVAL, ownTls::refresh, blocking));
         HttpCalls calls = new OutboundCalls();
         IdentityProviders providers = new IdentityProviders(
                 calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations()
@@ -319,7 +324,7 @@ final class WeirNode implements Rejoining.Node {
         snapshots.onActivate(snapshot -> {
             if (snapshot.revision() > 0) {
                 logListeners();
-                snapshot.document().upstreams().forEach(WeirNode::warnOfBlindTrust);
+                snapshot.document().upstreams().forEach(WeirNode::warnIfUnverified);
                 // Checking a large configuration is slow, and the cluster is waiting for this node.
                 blocking.execute(() -> Warnings.of(snapshot.document()).forEach(LOG::warn));
             }
@@ -362,7 +367,7 @@ final class WeirNode implements Rejoining.Node {
         }
     }
 
-    private static void warnOfBlindTrust(Upstream upstream) {
+    private static void warnIfUnverified(Upstream upstream) {
         if (upstream.tls().filter(tls -> !tls.verify()).isPresent()) {
             LOG.warn(
                     "upstream {}: TLS certificate verification is disabled (tls.verify: false): traffic can be read and"
@@ -376,14 +381,14 @@ final class WeirNode implements Rejoining.Node {
     }
 
     private void logListeners() {
-        List<String> now = where();
+        List<String> now = listenerAddresses();
         if (!now.equals(listeners)) {
             LOG.info("listeners: {}", now.isEmpty() ? "none" : String.join(", ", now));
             listeners = now;
         }
     }
 
-    private List<String> where() {
+    private List<String> listenerAddresses() {
         return snapshots.current().listeners().stream()
                 .map(listener -> listener.name() + " on " + listener.address().host() + ":"
                         + (listener.address().port() + settings.portOffset()))
@@ -393,7 +398,7 @@ final class WeirNode implements Rejoining.Node {
     /** Finishes in-flight requests, leaves the cluster and makes {@link #run} return. Any thread. */
     @Override
     public void leave() {
-        boolean first = asked.compareAndSet(false, true);
+        boolean first = stopRequested.compareAndSet(false, true);
         Membership own = membership;
         if (own == null || !first) {
             return;
@@ -413,16 +418,16 @@ final class WeirNode implements Rejoining.Node {
     }
 
     /** Bounds shutdown time. A removed node rejoins only after it stops, so a hang would keep it out forever. */
-    private CompletionStage<Done> endInTime(Membership own) {
-        long seconds = settings.shutdownGrace().toSeconds() + MAX_TO_END_SECONDS;
+    private CompletionStage<Done> enforceShutdownDeadline(Membership own) {
+        long seconds = settings.shutdownGrace().toSeconds() + MAX_SHUTDOWN_SECONDS;
         CompletableFuture.delayedExecutor(seconds, SECONDS).execute(() -> {
-            if (!asked.get() && !own.whenEnded().toCompletableFuture().isDone()) {
+            if (!stopRequested.get() && !own.whenEnded().toCompletableFuture().isDone()) {
                 LOG.error(
                         "{} was removed from the cluster, and parts of it have not finished after {} s: the process ends, start"
                                 + " it again",
                         settings.name(),
                         seconds);
-                LOG.debug("threads that had not finished:{}\n{}", BusyThreads.told(), own.actors());
+                LOG.debug("threads that had not finished:{}\n{}", BusyThreads.dump(), own.actors());
                 Runtime.getRuntime().halt(REMOVED_BY_OTHERS);
             }
         });
@@ -440,20 +445,20 @@ final class WeirNode implements Rejoining.Node {
                     .toCompletableFuture()
                     .copy()
                     .orTimeout(LAST_GRACE_SECONDS, SECONDS)
-                    .exceptionally(still -> endAnyway(own));
+                    .exceptionally(still -> forceStop(own));
         });
     }
 
     /** All work that other nodes rely on is done, so a stuck actor or stream must not prevent exit. */
-    private static Done endAnyway(Membership own) {
+    private static Done forceStop(Membership own) {
         LOG.info("stopped; some threads had not finished after {} s, which is harmless", LAST_GRACE_SECONDS);
-        LOG.debug("threads that had not finished:{}\n{}", BusyThreads.told(), own.actors());
+        LOG.debug("threads that had not finished:{}\n{}", BusyThreads.dump(), own.actors());
         Runtime.getRuntime().halt(0);
         return Done.getInstance();
     }
 
-    private int ended() {
-        if (asked.get()) {
+    private int exitStatus() {
+        if (stopRequested.get()) {
             LOG.info("ended");
             return 0;
         }

@@ -80,7 +80,7 @@ final class DataDirectoryTest {
         assertThat(DataDirectory.durable(data(), now).lastContact())
                 .as("of a node of release 0.1.0")
                 .contains(now.minusSeconds(100));
-        DataDirectory.keepInStep(data(), now.minusSeconds(50));
+        DataDirectory.recordContact(data(), now.minusSeconds(50));
         assertThat(DataDirectory.durable(data(), now).lastContact()).contains(now.minusSeconds(50));
     }
 
