@@ -59,7 +59,7 @@ final class NodeCommand implements Callable<Integer> {
             NodeSettings settings =
                     NodeSettingsReader.read(SettingSources.ofProcess(Optional.ofNullable(config), sets));
             Optional<Configuration> document = settings.document().map(NodeCommand::document);
-            Rejoining node = new Rejoining(
+            RejoinLoop node = new RejoinLoop(
                     new WeirNode(formCluster ? settings.standalone() : settings, document),
                     settings.isolated() != IsolationMode.STOP);
             Signals.onTermination(node::stop);

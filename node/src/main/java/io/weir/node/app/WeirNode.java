@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
 
 /** Assembles the data plane and the control plane, and runs the node from startup to shutdown. */
-final class WeirNode implements Rejoining.Node {
+final class WeirNode implements RejoinLoop.Node {
     private static final Logger LOG = LoggerFactory.getLogger(WeirNode.class);
     /** How often cluster contact is recorded, and so the precision of the measured downtime. */
     private static final Duration CONTACT_INTERVAL = Duration.ofMinutes(10);

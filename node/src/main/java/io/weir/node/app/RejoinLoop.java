@@ -7,7 +7,7 @@ import java.util.function.Supplier;
  * Runs a node and starts a new one whenever it is removed from the cluster. A stop request also takes effect between
  * two nodes and while the next one starts.
  */
-final class Rejoining {
+final class RejoinLoop {
     /** One incarnation of the node. */
     interface Node {
         /** @return the exit status, as in {@link WeirNode#run} */
@@ -22,7 +22,7 @@ final class Rejoining {
     private volatile boolean stopped;
 
     /** @param rejoins whether to restart a removed node */
-    Rejoining(Node first, boolean rejoins) {
+    RejoinLoop(Node first, boolean rejoins) {
         this.current = first;
         this.rejoins = rejoins;
     }

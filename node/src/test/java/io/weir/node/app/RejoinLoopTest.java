@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RejoiningTest {
+class RejoinLoopTest {
     private final List<String> events = new ArrayList<>();
 
     /** Ends as removed by the others unless it is told to leave. */
-    private final class FakeNode implements Rejoining.Node {
+    private final class FakeNode implements RejoinLoop.Node {
         private final String name;
         private final Runnable running;
         private boolean leaves;
@@ -37,8 +37,8 @@ class RejoiningTest {
 
     @Test
     void aStopReachesTheNodeThatTookTheRemovedOnesPlace() throws IOException {
-        List<Rejoining> all = new ArrayList<>();
-        Rejoining rejoining = new Rejoining(new FakeNode("first", () -> {}), true);
+        List<RejoinLoop> all = new ArrayList<>();
+        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true);
         all.add(rejoining);
 
         int ended = rejoining.run(() -> new FakeNode("second", () -> all.get(0).stop()));
@@ -49,8 +49,8 @@ class RejoiningTest {
 
     @Test
     void aStopBetweenTwoNodesEndsTheNextOneAtOnce() throws IOException {
-        List<Rejoining> all = new ArrayList<>();
-        Rejoining rejoining = new Rejoining(new FakeNode("first", () -> {}), true);
+        List<RejoinLoop> all = new ArrayList<>();
+        RejoinLoop rejoining = new RejoinLoop(new FakeNode("first", () -> {}), true);
         all.add(rejoining);
 
         int ended = rejoining.run(() -> {
