@@ -300,7 +300,7 @@ final class WeirNode implements RejoinLoop.Node {
                 control.revocations().board(),
                 calls,
                 new DocumentFiles(CertificateWiring.documentFolder(settings)),
-                Workers.start(),
+                CryptoWorkers.start(),
                 providers,
                 control.replays(),
                 control.caches()));

@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
  * The pool for work too slow for an event loop: password hashes and signatures. It has one thread per core and a queue
  * short enough for tasks to run before their requests time out. Excess tasks are rejected.
  */
-final class Workers {
+final class CryptoWorkers {
     /** At 50 ms per password the last task waits about 1.6 s, a third of the time an exchange may wait. */
     private static final int WAITING_PER_CORE = 32;
 
-    private Workers() {}
+    private CryptoWorkers() {}
 
     static ExecutorService start() {
         int cores = Runtime.getRuntime().availableProcessors();
