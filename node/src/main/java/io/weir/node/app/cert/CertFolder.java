@@ -1,6 +1,6 @@
 package io.weir.node.app.cert;
 
-import io.weir.node.app.cert.LocalAuthority.Credential;
+import io.weir.node.app.cert.LocalAuthority.CertifiedKey;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -38,7 +38,7 @@ public final class CertFolder {
     /** In every node certificate. Nodes only accept peers that share a name with them. */
     static final String EVERY_NODE = "weir-node";
 
-    private static final List<String> HERE = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
+    private static final List<String> LOCAL_NAMES = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
 
     private final Path folder;
     private final Instant now;
@@ -75,7 +75,7 @@ public final class CertFolder {
     }
 
     private static Set<String> names(List<String> hosts) {
-        Set<String> names = new LinkedHashSet<>(HERE);
+        Set<String> names = new LinkedHashSet<>(LOCAL_NAMES);
         for (String host : hosts) {
             names.add(Subject.canonical(host)
                     .orElseThrow(
@@ -87,13 +87,13 @@ public final class CertFolder {
     private Leaf leaf(String name, String authorityName, Subject wanted) throws IOException, GeneralSecurityException {
         LocalAuthority authority = authority(authorityName);
         PemPair files = PemPair.in(folder, name);
-        Optional<Credential> held = files.read().filter(credential -> authority.issued(credential.leaf()));
+        Optional<CertifiedKey> held = files.read().filter(credential -> authority.issued(credential.leaf()));
         Subject subject =
                 held.map(credential -> wanted.withNamesOf(credential.leaf())).orElse(wanted);
         boolean keep = held.isPresent()
                 && wanted.isCoveredBy(held.get().leaf())
                 && isFresh(held.get().leaf());
-        Credential credential = keep ? held.get() : authority.issue(subject, now);
+        CertifiedKey credential = keep ? held.get() : authority.issue(subject, now);
         if (!keep) {
             files.write(credential);
         }
@@ -116,7 +116,7 @@ public final class CertFolder {
     private LocalAuthority authority(String name) throws IOException, GeneralSecurityException {
         Files.createDirectories(folder);
         PemPair files = PemPair.in(folder, name);
-        Optional<Credential> held = files.read();
+        Optional<CertifiedKey> held = files.read();
         if (held.isPresent()) {
             if (held.get().leaf().getNotAfter().toInstant().isBefore(now.plus(LocalAuthority.LEAF_LIFE))) {
                 throw new IOException(files.chain()
@@ -144,7 +144,7 @@ public final class CertFolder {
         }
 
         /** Empty when a file is missing. */
-        Optional<Credential> read() throws IOException, GeneralSecurityException {
+        Optional<CertifiedKey> read() throws IOException, GeneralSecurityException {
             if (!Files.exists(chain) || !Files.exists(key)) {
                 return Optional.empty();
             }
@@ -163,10 +163,10 @@ public final class CertFolder {
             if (certificates.isEmpty() || secret == null) {
                 throw new IOException(chain + " and " + key + " are not a certificate and its key (PEM, PKCS#8)");
             }
-            return Optional.of(new Credential(certificates, secret));
+            return Optional.of(new CertifiedKey(certificates, secret));
         }
 
-        void write(Credential credential) throws IOException {
+        void write(CertifiedKey credential) throws IOException {
             StringWriter certificates = new StringWriter();
             try (PemWriter pem = new PemWriter(certificates)) {
                 for (X509Certificate certificate : credential.chain()) {

@@ -85,7 +85,7 @@ final class CertLocalCommand implements Callable<Integer> {
 
     private void make(CertFolder made, PrintWriter out) throws IOException, GeneralSecurityException {
         Leaf server = made.server(hosts);
-        say(out, server);
+        print(out, server);
         List<Leaf> forClients = new ArrayList<>();
         for (String client : clients) {
             forClients.add(made.client(client));
@@ -94,14 +94,14 @@ final class CertLocalCommand implements Callable<Integer> {
         for (String node : nodes) {
             forNodes.add(made.node(node, hosts));
         }
-        forClients.forEach(leaf -> say(out, leaf));
-        forNodes.forEach(leaf -> say(out, leaf));
+        forClients.forEach(leaf -> print(out, leaf));
+        forNodes.forEach(leaf -> print(out, leaf));
         out.print(document(server));
         forClients.forEach(leaf -> out.print(client(server, leaf)));
         forNodes.forEach(leaf -> out.print(settings(leaf)));
     }
 
-    private static void say(PrintWriter out, Leaf leaf) {
+    private static void print(PrintWriter out, Leaf leaf) {
         String done = leaf.outcome() == Outcome.KEPT ? "kept" : leaf.outcome() == Outcome.MADE ? "made" : "renewed";
         out.println(done + " " + leaf.chain() + " (until "
                 + leaf.until().atZone(ZoneOffset.UTC).toLocalDate() + ") for "

@@ -30,7 +30,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A local CA using ECDSA P-256. It issues only leaf certificates (RFC 5280 §4.2.1.9: path length 0). */
-record LocalAuthority(Credential own) {
+record LocalAuthority(CertifiedKey own) {
     static final Duration LIFE = Duration.ofDays(3650);
     static final Duration LEAF_LIFE = Duration.ofDays(90);
 
@@ -50,10 +50,10 @@ record LocalAuthority(Credential own) {
         X509v3CertificateBuilder form = form(subject, subject, keys, now, LIFE);
         form.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
         form.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-        return new LocalAuthority(new Credential(List.of(signed(form, keys.getPrivate())), keys.getPrivate()));
+        return new LocalAuthority(new CertifiedKey(List.of(signed(form, keys.getPrivate())), keys.getPrivate()));
     }
 
-    Credential issue(Subject subject, Instant now) throws GeneralSecurityException, IOException {
+    CertifiedKey issue(Subject subject, Instant now) throws GeneralSecurityException, IOException {
         KeyPair keys = keyPair();
         X500Name issuer =
                 X500Name.getInstance(own.leaf().getSubjectX500Principal().getEncoded());
@@ -70,7 +70,7 @@ record LocalAuthority(Credential own) {
                 false,
                 new JcaX509ExtensionUtils()
                         .createAuthorityKeyIdentifier(own.leaf().getPublicKey()));
-        return new Credential(List.of(signed(form, own.key())), keys.getPrivate());
+        return new CertifiedKey(List.of(signed(form, own.key())), keys.getPrivate());
     }
 
     boolean issued(X509Certificate certificate) {
@@ -127,8 +127,8 @@ record LocalAuthority(Credential own) {
      *
      * @param chain leaf first; without the CA, which the verifier already has
      */
-    record Credential(List<X509Certificate> chain, PrivateKey key) {
-        Credential {
+    record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
+        CertifiedKey {
             chain = List.copyOf(chain);
         }
 
