@@ -60,35 +60,37 @@ public final class CertFolder {
 
     /** @param hosts added to this machine's names and those already in the certificate */
     public Leaf server(List<String> hosts) throws IOException, GeneralSecurityException {
-        return leaf("localhost", CLIENTS_AND_SERVERS, new Subject("localhost", names(hosts), Subject.Use.SERVER));
+        return leaf(
+                "localhost", CLIENTS_AND_SERVERS, new LeafSubject("localhost", names(hosts), LeafSubject.Use.SERVER));
     }
 
     public Leaf client(String name) throws IOException, GeneralSecurityException {
-        return leaf("client-" + name, CLIENTS_AND_SERVERS, new Subject(name, Set.of(name), Subject.Use.CLIENT));
+        return leaf("client-" + name, CLIENTS_AND_SERVERS, new LeafSubject(name, Set.of(name), LeafSubject.Use.CLIENT));
     }
 
     /** @param hosts where other nodes reach it, besides this machine's own names */
     public Leaf node(String name, List<String> hosts) throws IOException, GeneralSecurityException {
         Set<String> names = names(hosts);
         names.addAll(List.of(name, EVERY_NODE));
-        return leaf("node-" + name, NODES, new Subject(name, names, Subject.Use.NODE));
+        return leaf("node-" + name, NODES, new LeafSubject(name, names, LeafSubject.Use.NODE));
     }
 
     private static Set<String> names(List<String> hosts) {
         Set<String> names = new LinkedHashSet<>(LOCAL_NAMES);
         for (String host : hosts) {
-            names.add(Subject.canonical(host)
+            names.add(LeafSubject.canonical(host)
                     .orElseThrow(
                             () -> new IllegalArgumentException("'" + host + "' is not a host name or an address")));
         }
         return names;
     }
 
-    private Leaf leaf(String name, String authorityName, Subject wanted) throws IOException, GeneralSecurityException {
+    private Leaf leaf(String name, String authorityName, LeafSubject wanted)
+            throws IOException, GeneralSecurityException {
         LocalAuthority authority = authority(authorityName);
         PemPair files = PemPair.in(folder, name);
         Optional<CertifiedKey> held = files.read().filter(credential -> authority.issued(credential.leaf()));
-        Subject subject =
+        LeafSubject subject =
                 held.map(credential -> wanted.withNamesOf(credential.leaf())).orElse(wanted);
         boolean keep = held.isPresent()
                 && wanted.isCoveredBy(held.get().leaf())

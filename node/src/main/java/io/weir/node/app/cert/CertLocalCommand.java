@@ -77,7 +77,7 @@ final class CertLocalCommand implements Callable<Integer> {
     }
 
     private void checkName(String name) {
-        if (!FILE_NAME.matcher(name).matches() || Subject.canonical(name).isEmpty()) {
+        if (!FILE_NAME.matcher(name).matches() || LeafSubject.canonical(name).isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), "'" + name + "' is not a name of letters, digits, dots and hyphens");
         }

@@ -53,7 +53,7 @@ record LocalAuthority(CertifiedKey own) {
         return new LocalAuthority(new CertifiedKey(List.of(signed(form, keys.getPrivate())), keys.getPrivate()));
     }
 
-    CertifiedKey issue(Subject subject, Instant now) throws GeneralSecurityException, IOException {
+    CertifiedKey issue(LeafSubject subject, Instant now) throws GeneralSecurityException, IOException {
         KeyPair keys = keyPair();
         X500Name issuer =
                 X500Name.getInstance(own.leaf().getSubjectX500Principal().getEncoded());

@@ -19,7 +19,7 @@ import org.bouncycastle.util.IPAddress;
  * @param name the common name
  * @param alternatives host names, {@code *.} names, IP and email addresses, in {@link #canonical} form
  */
-record Subject(String name, Set<String> alternatives, Use use) {
+record LeafSubject(String name, Set<String> alternatives, Use use) {
     /** Extended key usage (RFC 5280 §4.2.1.12). */
     enum Use {
         SERVER(KeyPurposeId.id_kp_serverAuth),
@@ -43,7 +43,7 @@ record Subject(String name, Set<String> alternatives, Use use) {
     private static final Pattern MAIL = Pattern.compile("[A-Za-z0-9._+-]+@[A-Za-z0-9.-]+");
     private static final int MAX_HOST_LENGTH = 253;
 
-    Subject {
+    LeafSubject {
         alternatives = Set.copyOf(alternatives);
     }
 
@@ -59,10 +59,10 @@ record Subject(String name, Set<String> alternatives, Use use) {
     }
 
     /** Returns a copy that also has the certificate's names. */
-    Subject withNamesOf(X509Certificate certificate) {
+    LeafSubject withNamesOf(X509Certificate certificate) {
         Set<String> all = new LinkedHashSet<>(alternatives);
         all.addAll(namesOf(certificate));
-        return new Subject(name, all, use);
+        return new LeafSubject(name, all, use);
     }
 
     boolean isCoveredBy(X509Certificate certificate) {
@@ -70,7 +70,7 @@ record Subject(String name, Set<String> alternatives, Use use) {
     }
 
     GeneralName[] asn1() {
-        return alternatives.stream().sorted().map(Subject::asn1).toArray(GeneralName[]::new);
+        return alternatives.stream().sorted().map(LeafSubject::asn1).toArray(GeneralName[]::new);
     }
 
     private static GeneralName asn1(String name) {
