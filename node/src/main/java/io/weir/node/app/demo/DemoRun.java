@@ -25,12 +25,12 @@ final class DemoRun implements AutoCloseable {
     private static final String SECRET = "cluster-secret";
 
     private final DemoPlan plan;
-    private final Child.Nursery nursery;
-    private final List<Child> backends = new ArrayList<>();
-    private final List<Child> nodes = new ArrayList<>();
+    private final DemoProcess.Nursery nursery;
+    private final List<DemoProcess> backends = new ArrayList<>();
+    private final List<DemoProcess> nodes = new ArrayList<>();
     private volatile boolean ending;
 
-    DemoRun(DemoPlan plan, Child.Nursery nursery) {
+    DemoRun(DemoPlan plan, DemoProcess.Nursery nursery) {
         this.plan = plan;
         this.nursery = nursery;
     }
@@ -101,7 +101,7 @@ final class DemoRun implements AutoCloseable {
                 HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
         for (int node = 1; node <= plan.nodes(); node++) {
             while (!isReady(client, node)) {
-                for (Child child : children()) {
+                for (DemoProcess child : children()) {
                     if (!child.isAlive()) {
                         System.err.println("weir: " + child.name() + " did not start:\n" + child.lastWords());
                         return false;
@@ -131,9 +131,9 @@ final class DemoRun implements AutoCloseable {
 
     /** Reports dead processes and continues, since users kill nodes on purpose. */
     private void watch() throws InterruptedException {
-        Set<Child> gone = new HashSet<>();
-        while (nodes.stream().anyMatch(Child::isAlive)) {
-            for (Child child : children()) {
+        Set<DemoProcess> gone = new HashSet<>();
+        while (nodes.stream().anyMatch(DemoProcess::isAlive)) {
+            for (DemoProcess child : children()) {
                 if (!child.isAlive() && !ending && gone.add(child)) {
                     System.out.println("weir: " + child.name() + " (pid " + child.pid() + ") has ended with status "
                             + child.process().exitValue() + "; the others keep running");
@@ -146,8 +146,8 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    private List<Child> children() {
-        List<Child> all = new ArrayList<>(backends);
+    private List<DemoProcess> children() {
+        List<DemoProcess> all = new ArrayList<>(backends);
         all.addAll(nodes);
         return all;
     }
@@ -174,10 +174,10 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    private static void endAll(List<Child> children) throws InterruptedException {
-        children.forEach(Child::end);
+    private static void endAll(List<DemoProcess> children) throws InterruptedException {
+        children.forEach(DemoProcess::end);
         long end = System.nanoTime() + Duration.ofMillis(GRACE_MILLIS).toNanos();
-        for (Child child : children) {
+        for (DemoProcess child : children) {
             child.awaitEnd(Math.max(1, (end - System.nanoTime()) / 1_000_000));
         }
     }
@@ -186,7 +186,8 @@ final class DemoRun implements AutoCloseable {
     private static final class DemoText {
         private DemoText() {}
 
-        static String of(DemoPlan plan, List<Child> nodes, List<Child> backends, Path folder, String token) {
+        static String of(
+                DemoPlan plan, List<DemoProcess> nodes, List<DemoProcess> backends, Path folder, String token) {
             StringBuilder text = new StringBuilder("\n");
             for (int node = 1; node <= nodes.size(); node++) {
                 text.append(String.format(

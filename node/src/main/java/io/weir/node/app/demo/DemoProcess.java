@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the display name: {@code node 1}, {@code backend b1}
  * @param log its output file
  */
-record Child(String name, Process process, Path log) {
+record DemoProcess(String name, Process process, Path log) {
     /**
      * Starts child processes.
      *
@@ -28,7 +28,7 @@ record Child(String name, Process process, Path log) {
          *
          * @param role selects the JVM flags: {@code node} or {@code backend}
          */
-        Child start(String name, String role, List<String> arguments) throws IOException {
+        DemoProcess start(String name, String role, List<String> arguments) throws IOException {
             List<String> command = new ArrayList<>();
             if (Files.isExecutable(SETSID)) {
                 // Ctrl-C reaches the whole foreground process group, but only the demo should receive it.
@@ -48,7 +48,7 @@ record Child(String name, Process process, Path log) {
             ProcessBuilder builder =
                     new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
             builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-            Child child = new Child(name, builder.start(), log);
+            DemoProcess child = new DemoProcess(name, builder.start(), log);
             Files.writeString(folder.resolve(file + ".pid"), child.pid() + "\n");
             return child;
         }
