@@ -54,7 +54,7 @@ public final class DemoBackend implements AutoCloseable {
     /** Starts on any address. */
     static DemoBackend start(String name, InetSocketAddress address) throws IOException {
         DemoBackend backend = new DemoBackend(name, HttpServer.create(address, 0));
-        backend.server.createContext("/", backend::answer);
+        backend.server.createContext("/", backend::respond);
         backend.server.setExecutor(backend.threads);
         backend.server.start();
         return backend;
@@ -70,7 +70,7 @@ public final class DemoBackend implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             URI uri = exchange.getRequestURI();
             String path = uri.getRawPath();
@@ -86,13 +86,13 @@ public final class DemoBackend implements AutoCloseable {
             } else if (last.equals("fail")) {
                 status = 500;
             }
-            send(exchange, status, json.writeValueAsBytes(told(exchange)));
+            send(exchange, status, json.writeValueAsBytes(describe(exchange)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private Map<String, Object> told(HttpExchange exchange) {
+    private Map<String, Object> describe(HttpExchange exchange) {
         Map<String, Object> told = new LinkedHashMap<>();
         told.put("backend", name);
         told.put("method", exchange.getRequestMethod());

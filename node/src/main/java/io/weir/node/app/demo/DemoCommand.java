@@ -51,7 +51,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         Path home = Path.of(System.getProperty("weir.home", "."));
         Path folder = Files.createTempDirectory("weir-demo-");
-        try (DemoRun run = new DemoRun(plan, new DemoProcess.Nursery(home, folder, keep))) {
+        try (DemoRun run = new DemoRun(plan, new DemoProcess.Launcher(home, folder, keep))) {
             Files.writeString(
                     folder.resolve("weir.yaml"), plan.document(Files.readString(home.resolve("examples/weir.yaml"))));
             new CertFolder(folder.resolve("certs"), Instant.now()).server(List.of());

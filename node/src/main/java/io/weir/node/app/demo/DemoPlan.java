@@ -27,7 +27,7 @@ record DemoPlan(int nodes, int basePort) {
     private static final int MAX_PORT = 65535;
 
     /** A port that the demo needs, and what for. */
-    record Need(int port, String purpose) {}
+    record RequiredPort(int port, String purpose) {}
 
     DemoPlan {
         if (nodes < 1 || nodes > MAX_NODES) {
@@ -79,23 +79,23 @@ record DemoPlan(int nodes, int basePort) {
         return text;
     }
 
-    List<Need> needs() {
-        List<Need> needs = new ArrayList<>();
+    List<RequiredPort> requiredPorts() {
+        List<RequiredPort> needs = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
-            needs.add(new Need(dataPort(node), "node " + node + "'s listener public"));
-            needs.add(new Need(securePort(node), "node " + node + "'s listener secure"));
-            needs.add(new Need(adminPort(node), "node " + node + "'s admin API"));
-            needs.add(new Need(clusterPort(node), "node " + node + "'s cluster port"));
+            needs.add(new RequiredPort(dataPort(node), "node " + node + "'s listener public"));
+            needs.add(new RequiredPort(securePort(node), "node " + node + "'s listener secure"));
+            needs.add(new RequiredPort(adminPort(node), "node " + node + "'s admin API"));
+            needs.add(new RequiredPort(clusterPort(node), "node " + node + "'s cluster port"));
         }
         for (int backend = 1; backend <= BACKENDS; backend++) {
-            needs.add(new Need(backendPort(backend), "backend b" + backend));
+            needs.add(new RequiredPort(backendPort(backend), "backend b" + backend));
         }
         return needs;
     }
 
     /** An error message for the first port in use; empty if all are free. */
     Optional<String> conflict() {
-        return needs().stream()
+        return requiredPorts().stream()
                 .filter(need -> !isFree(need.port()))
                 .findFirst()
                 .map(need -> "port " + need.port() + " is in use (needed by " + need.purpose() + ")");

@@ -22,7 +22,7 @@ record DemoProcess(String name, Process process, Path log) {
      * @param folder holds logs and {@code NAME.pid}
      * @param keep whether to keep the folder when the demo dies
      */
-    record Nursery(Path home, Path folder, boolean keep) {
+    record Launcher(Path home, Path folder, boolean keep) {
         /**
          * Starts a process.
          *
@@ -85,7 +85,7 @@ record DemoProcess(String name, Process process, Path log) {
     }
 
     /** The end of its log, for a message about why it died. */
-    String lastWords() {
+    String logTail() {
         try {
             List<String> lines = Files.readAllLines(log);
             return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));

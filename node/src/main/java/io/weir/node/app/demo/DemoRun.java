@@ -25,14 +25,14 @@ final class DemoRun implements AutoCloseable {
     private static final String SECRET = "cluster-secret";
 
     private final DemoPlan plan;
-    private final DemoProcess.Nursery nursery;
+    private final DemoProcess.Launcher launcher;
     private final List<DemoProcess> backends = new ArrayList<>();
     private final List<DemoProcess> nodes = new ArrayList<>();
     private volatile boolean ending;
 
-    DemoRun(DemoPlan plan, DemoProcess.Nursery nursery) {
+    DemoRun(DemoPlan plan, DemoProcess.Launcher nursery) {
         this.plan = plan;
-        this.nursery = nursery;
+        this.launcher = nursery;
     }
 
     /**
@@ -48,7 +48,7 @@ final class DemoRun implements AutoCloseable {
             return false;
         }
         System.out.printf("weir: ready after %.1f s%n", (System.nanoTime() - begun) / 1e9);
-        System.out.print(DemoText.of(plan, nodes, backends, nursery.folder(), token));
+        System.out.print(DemoText.of(plan, nodes, backends, launcher.folder(), token));
         System.out.flush();
         watch();
         return true;
@@ -61,11 +61,11 @@ final class DemoRun implements AutoCloseable {
         for (int backend = 1; backend <= DemoPlan.BACKENDS; backend++) {
             String port = Integer.toString(plan.backendPort(backend));
             List<String> arguments = List.of("demo-backend", "--name", "b" + backend, "--port", port);
-            backends.add(nursery.start("backend b" + backend, "backend", arguments));
+            backends.add(launcher.start("backend b" + backend, "backend", arguments));
         }
-        writeSecret(nursery.folder().resolve(SECRET));
+        writeSecret(launcher.folder().resolve(SECRET));
         for (int node = 1; node <= plan.nodes(); node++) {
-            nodes.add(nursery.start("node " + node, "node", nodeArguments(node)));
+            nodes.add(launcher.start("node " + node, "node", nodeArguments(node)));
         }
     }
 
@@ -78,7 +78,7 @@ final class DemoRun implements AutoCloseable {
     }
 
     private List<String> nodeArguments(int node) {
-        Path folder = nursery.folder();
+        Path folder = launcher.folder();
         List<String> settings = new ArrayList<>(List.of(
                 "weir.node.name=node-" + node,
                 "weir.node.data-dir=" + folder.resolve("node-" + node),
@@ -103,13 +103,13 @@ final class DemoRun implements AutoCloseable {
             while (!isReady(client, node)) {
                 for (DemoProcess child : children()) {
                     if (!child.isAlive()) {
-                        System.err.println("weir: " + child.name() + " did not start:\n" + child.lastWords());
+                        System.err.println("weir: " + child.name() + " did not start:\n" + child.logTail());
                         return false;
                     }
                 }
                 if (System.nanoTime() - begun > READY_WITHIN.toNanos()) {
                     System.err.println("weir: node " + node + " is not ready after " + READY_WITHIN.toSeconds()
-                            + " s; the end of its log:\n" + nodes.get(node - 1).lastWords());
+                            + " s; the end of its log:\n" + nodes.get(node - 1).logTail());
                     return false;
                 }
                 Thread.sleep(LOOK_MILLIS);
@@ -167,10 +167,10 @@ final class DemoRun implements AutoCloseable {
             children().forEach(child -> child.process().destroyForcibly());
             Thread.currentThread().interrupt();
         }
-        if (nursery.keep()) {
-            System.out.println("weir: kept " + nursery.folder());
+        if (launcher.keep()) {
+            System.out.println("weir: kept " + launcher.folder());
         } else {
-            Folders.remove(nursery.folder());
+            Folders.remove(launcher.folder());
         }
     }
 

@@ -19,13 +19,13 @@ public final class Tether {
 
     /** @param args the folder to remove if the parent is gone, or {@link #KEEP}; then a command line for {@link Main} */
     public static void main(String[] args) {
-        Thread watch = new Thread(() -> outliveNobody(args[0]), "demo-tether");
+        Thread watch = new Thread(() -> exitWithParent(args[0]), "demo-tether");
         watch.setDaemon(true);
         watch.start();
         Main.main(Arrays.copyOfRange(args, 1, args.length));
     }
 
-    private static void outliveNobody(String folder) {
+    private static void exitWithParent(String folder) {
         try {
             while (System.in.read() >= 0) {
                 // The parent never writes; end of stream signals its exit.

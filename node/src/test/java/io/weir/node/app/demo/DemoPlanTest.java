@@ -36,7 +36,7 @@ class DemoPlanTest {
     @Test
     void noTwoNeedsShareAPort() {
         DemoPlan plan = new DemoPlan(9, 8080);
-        assertThat(plan.needs()).extracting(DemoPlan.Need::port).doesNotHaveDuplicates();
+        assertThat(plan.requiredPorts()).extracting(DemoPlan.RequiredPort::port).doesNotHaveDuplicates();
     }
 
     @Test
