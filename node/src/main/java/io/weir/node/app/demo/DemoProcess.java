@@ -40,8 +40,8 @@ record DemoProcess(String name, Process process, Path log) {
                 command.addAll(flags(System.getProperty("weir.archive")));
                 command.addAll(flags(System.getenv("WEIR_JAVA_OPTS")));
             }
-            command.add(Tether.class.getName());
-            command.add(keep ? Tether.KEEP : folder.toString());
+            command.add(ParentWatchdog.class.getName());
+            command.add(keep ? ParentWatchdog.KEEP : folder.toString());
             command.addAll(arguments);
             String file = name.replace(' ', '-');
             Path log = folder.resolve(file + ".log");

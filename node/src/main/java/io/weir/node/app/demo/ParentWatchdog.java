@@ -9,13 +9,13 @@ import java.util.Arrays;
  * Main class of demo child processes. Runs {@link Main} and exits when the parent dies, which it detects as end of file
  * on the standard input pipe.
  */
-public final class Tether {
+public final class ParentWatchdog {
     /** The argument meaning "nothing to remove". */
     static final String KEEP = "-";
 
     private static final int PARENT_GONE = 3;
 
-    private Tether() {}
+    private ParentWatchdog() {}
 
     /** @param args the folder to remove if the parent is gone, or {@link #KEEP}; then a command line for {@link Main} */
     public static void main(String[] args) {
