@@ -2,7 +2,7 @@ package io.weir.node.control.access;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.control.access.AdminTls.AdminCredential.Texts;
+import io.weir.node.control.access.AdminTls.AdminTlsContext.Texts;
 import io.weir.node.control.certificates.ExpiryLog;
 import io.weir.node.control.certificates.PemText;
 import io.weir.node.control.certificates.UnusableCertificate;
@@ -34,17 +34,17 @@ public final class AdminTls implements Supplier<SSLEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(AdminTls.class);
 
     private final NodeSettings.AdminTls settings;
-    private final long lookAgainNanos;
+    private final long reloadIntervalNanos;
     private final ExpiryLog expiry;
     private volatile Held held;
 
     /** @param lookedNanos when the files were last compared with it */
-    private record Held(AdminCredential credential, long lookedNanos) {}
+    private record Held(AdminTlsContext credential, long lookedNanos) {}
 
-    private AdminTls(NodeSettings.AdminTls settings, Duration lookAgain, AdminCredential credential) {
+    private AdminTls(NodeSettings.AdminTls settings, Duration lookAgain, AdminTlsContext credential) {
         this.settings = settings;
         this.expiry = new ExpiryLog(LOG, "weir.admin.tls.certificate (" + settings.certificate() + ")");
-        this.lookAgainNanos = lookAgain.toNanos();
+        this.reloadIntervalNanos = lookAgain.toNanos();
         this.held = new Held(credential, System.nanoTime());
     }
 
@@ -58,28 +58,28 @@ public final class AdminTls implements Supplier<SSLEngine> {
         return new AdminTls(settings, lookAgain, load(Texts.read(settings)));
     }
 
-    private static AdminCredential load(Texts texts) throws IOException {
-        return AdminCredential.of(texts);
+    private static AdminTlsContext load(Texts texts) throws IOException {
+        return AdminTlsContext.of(texts);
     }
 
     /** Creates an engine for a new connection. */
     @Override
     public SSLEngine get() {
         Held now = held;
-        if (System.nanoTime() - now.lookedNanos >= lookAgainNanos) {
+        if (System.nanoTime() - now.lookedNanos >= reloadIntervalNanos) {
             // Concurrent connections may reload the same files; the last write wins.
-            held = now = lookAgain(now);
+            held = now = reload(now);
         }
         return now.credential.engine();
     }
 
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
-        held = lookAgain(held);
+        held = reload(held);
         expiry.look(held.credential.leaf().getNotAfter().toInstant(), Instant.now());
     }
 
-    private Held lookAgain(Held before) {
+    private Held reload(Held before) {
         try {
             Texts texts = Texts.read(settings);
             if (!before.credential.isOf(texts)) {
@@ -96,20 +96,20 @@ public final class AdminTls implements Supplier<SSLEngine> {
     }
 
     /** A snapshot of the admin API's certificate, key and trusted CAs. Immutable. */
-    static final class AdminCredential {
+    static final class AdminTlsContext {
         private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
         private static final char[] NO_PASSWORD = new char[0];
 
         private final Texts texts;
         private final SSLContext context;
         private final List<X509Certificate> chain;
-        private final boolean asksClients;
+        private final boolean requestsClientCertificate;
 
-        private AdminCredential(Texts texts, SSLContext context, List<X509Certificate> chain, boolean asksClients) {
+        private AdminTlsContext(Texts texts, SSLContext context, List<X509Certificate> chain, boolean asksClients) {
             this.texts = texts;
             this.context = context;
             this.chain = List.copyOf(chain);
-            this.asksClients = asksClients;
+            this.requestsClientCertificate = asksClients;
         }
 
         /** The file contents. */
@@ -134,7 +134,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
         }
 
         /** @throws IOException naming the unusable file, never quoting its content */
-        static AdminCredential of(Texts texts) throws IOException {
+        static AdminTlsContext of(Texts texts) throws IOException {
             try {
                 List<X509Certificate> chain = certificates(texts.certificate(), "certificate");
                 PemText own = PemText.read(texts.key(), "weir.admin.tls.key");
@@ -152,7 +152,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
                 believed.init(authorities(texts.trust()));
                 SSLContext context = SSLContext.getInstance("TLS");
                 context.init(shown.getKeyManagers(), believed.getTrustManagers(), null);
-                return new AdminCredential(texts, context, chain, texts.trust().isPresent());
+                return new AdminTlsContext(texts, context, chain, texts.trust().isPresent());
             } catch (UnusableCertificate e) {
                 throw new IOException(e.reason());
             } catch (GeneralSecurityException e) {
@@ -199,7 +199,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
         SSLEngine engine() {
             SSLEngine engine = context.createSSLEngine();
             engine.setUseClientMode(false);
-            engine.setWantClientAuth(asksClients);
+            engine.setWantClientAuth(requestsClientCertificate);
             engine.setEnabledProtocols(PROTOCOLS);
             engine.setEnabledCipherSuites(modern(engine.getSupportedCipherSuites()));
             return engine;

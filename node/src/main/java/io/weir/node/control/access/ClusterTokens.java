@@ -1,6 +1,6 @@
 package io.weir.node.control.access;
 
-import io.weir.node.control.access.ClusterTokens.TokenText.Stored;
+import io.weir.node.control.access.ClusterTokens.TokenCodec.Stored;
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
@@ -90,7 +90,7 @@ public final class ClusterTokens implements AdminTokens {
                 ofNodes.changed(id, text);
                 return;
             }
-            Stored stored = text.isEmpty() ? null : TokenText.parse(id, text);
+            Stored stored = text.isEmpty() ? null : TokenCodec.parse(id, text);
             if (stored == null) {
                 tokens.remove(id);
                 used.remove(id);
@@ -112,7 +112,7 @@ public final class ClusterTokens implements AdminTokens {
         String id = HexFormat.of().formatHex(bytes(ID_BYTES));
         String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(SECRET_BYTES));
         Token token = new Token(id, name, role, Instant.now(), expires, by, Optional.empty());
-        return entries.put(id, TokenText.of(token, Sha256.of(secret)))
+        return entries.put(id, TokenCodec.of(token, Sha256.of(secret)))
                 .thenApply(spread -> new Issued(token, PREFIX + id + '_' + secret, spread));
     }
 
@@ -126,14 +126,14 @@ public final class ClusterTokens implements AdminTokens {
 
     @Override
     public Optional<Token> find(String secret, Instant now) {
-        Optional<Token> good = of(secret).filter(token -> !isOver(token, now));
+        Optional<Token> good = of(secret).filter(token -> !isExpired(token, now));
         good.ifPresent(token -> use(token.id(), now));
         return good;
     }
 
     @Override
     public Optional<Token> expired(String secret, Instant now) {
-        return of(secret).filter(token -> isOver(token, now));
+        return of(secret).filter(token -> isExpired(token, now));
     }
 
     private Optional<Token> of(String secret) {
@@ -155,7 +155,7 @@ public final class ClusterTokens implements AdminTokens {
         return stored == null || !right ? Optional.empty() : Optional.of(stored.token());
     }
 
-    static boolean isOver(Token token, Instant now) {
+    static boolean isExpired(Token token, Instant now) {
         return token.expires().filter(end -> !now.isBefore(end)).isPresent();
     }
 
@@ -270,7 +270,7 @@ public final class ClusterTokens implements AdminTokens {
         /** Ids of the tokens expired at {@code now}. */
         List<String> ended(Instant now) {
             return all().stream()
-                    .filter(token -> ClusterTokens.isOver(token, now))
+                    .filter(token -> ClusterTokens.isExpired(token, now))
                     .map(Token::id)
                     .toList();
         }
@@ -283,10 +283,10 @@ public final class ClusterTokens implements AdminTokens {
     }
 
     /** The stored form of a token, tab-separated: secret hash, role, creation time, expiry, creator, name. */
-    static final class TokenText {
+    static final class TokenCodec {
         private static final int PARTS = 6;
 
-        private TokenText() {}
+        private TokenCodec() {}
 
         /** @param digest SHA-256 of the secret */
         record Stored(Token token, byte[] digest) {}

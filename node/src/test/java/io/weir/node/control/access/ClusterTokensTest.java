@@ -3,7 +3,7 @@ package io.weir.node.control.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.control.access.ClusterTokens.NodeTokens;
-import io.weir.node.control.access.ClusterTokens.TokenText;
+import io.weir.node.control.access.ClusterTokens.TokenCodec;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AdminTokens.Issued;
@@ -96,7 +96,7 @@ class ClusterTokensTest {
     @Test
     void nodesThatDoNotKnowOfNodesTokensLeaveThemOut() {
         String text = NodeTokens.text(digest("a token"), new byte[16], Instant.EPOCH, Instant.now());
-        assertThat(TokenText.parse("node-gateway-1", text)).isNull();
+        assertThat(TokenCodec.parse("node-gateway-1", text)).isNull();
         assertThat(text).doesNotContain(HexFormat.of().formatHex(digest("a token")));
     }
 
