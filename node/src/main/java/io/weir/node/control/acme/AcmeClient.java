@@ -43,12 +43,12 @@ final class AcmeClient {
     private static final Set<Status> READY = EnumSet.of(Status.READY, Status.VALID, Status.INVALID);
     private static final Set<Status> COMPLETE = EnumSet.of(Status.VALID, Status.INVALID);
 
-    private final Accounts accounts;
+    private final AcmeAccounts accounts;
     private final Challenges challenges;
     private final Secrets secrets;
     private final Bounds bounds;
 
-    AcmeClient(Accounts accounts, Challenges challenges, Secrets secrets, Bounds bounds) {
+    AcmeClient(AcmeAccounts accounts, Challenges challenges, Secrets secrets, Bounds bounds) {
         this.accounts = accounts;
         this.challenges = challenges;
         this.secrets = secrets;
@@ -124,7 +124,7 @@ final class AcmeClient {
         try {
             return login.newOrder().domains(terms.hosts()).create();
         } catch (AcmeServerException e) {
-            if (!Accounts.isUnknown(e)) {
+            if (!AcmeAccounts.isUnknown(e)) {
                 throw e;
             }
             return accounts.renew(login, terms)

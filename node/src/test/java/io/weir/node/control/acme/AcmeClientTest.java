@@ -57,7 +57,7 @@ final class AcmeClientTest {
     private OrderFailure order(Acme terms, Duration patience) throws InterruptedException {
         LocalSecrets secrets = new LocalSecrets(folder, Map.of("SHORT", "c2hvcnQ", "ODD", "%%%"));
         AcmeClient client = new AcmeClient(
-                new Accounts(new MemoryVault(), secrets),
+                new AcmeAccounts(new MemoryVault(), secrets),
                 new NoChallenges(),
                 secrets,
                 new AcmeClient.Bounds(Duration.ofMillis(100), patience));

@@ -48,7 +48,7 @@ final class OrderRunTest {
     private AcmeClient client() {
         LocalSecrets secrets = new LocalSecrets(Path.of(""), Map.of());
         return new AcmeClient(
-                new Accounts(vault, secrets),
+                new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
                 new AcmeClient.Bounds(Duration.ofMillis(100), Duration.ofSeconds(10)));

@@ -52,7 +52,7 @@ final class OrdererTest {
     private OrderPorts ports(GatewayConfig document) {
         LocalSecrets secrets = new LocalSecrets(Path.of(""), Map.of());
         AcmeClient client = new AcmeClient(
-                new Accounts(vault, secrets),
+                new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
                 new AcmeClient.Bounds(Duration.ofMillis(100), Duration.ofSeconds(10)));

@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The cluster's ACME accounts, created on first use and then stored. Blocks. */
-final class Accounts {
+final class AcmeAccounts {
     private static final String KIND = "acme-account";
     private static final String UNKNOWN = "urn:ietf:params:acme:error:accountDoesNotExist";
-    private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
+    private static final Logger LOG = LoggerFactory.getLogger(AcmeAccounts.class);
 
     private final Vault vault;
     private final Secrets secrets;
 
-    Accounts(Vault vault, Secrets secrets) {
+    AcmeAccounts(Vault vault, Secrets secrets) {
         this.vault = vault;
         this.secrets = secrets;
     }
