@@ -46,9 +46,9 @@ final class AcmeClient {
     private final AcmeAccounts accounts;
     private final Challenges challenges;
     private final Secrets secrets;
-    private final Bounds bounds;
+    private final Timeouts bounds;
 
-    AcmeClient(AcmeAccounts accounts, Challenges challenges, Secrets secrets, Bounds bounds) {
+    AcmeClient(AcmeAccounts accounts, Challenges challenges, Secrets secrets, Timeouts bounds) {
         this.accounts = accounts;
         this.challenges = challenges;
         this.secrets = secrets;
@@ -61,9 +61,9 @@ final class AcmeClient {
      * @param order until the order's last request is sent; a twelfth longer per host
      * @param request until the response is complete
      */
-    record Bounds(Duration order, Duration request) {
+    record Timeouts(Duration order, Duration request) {
         /** Long enough for slow servers. */
-        static final Bounds USUAL = new Bounds(Duration.ofMinutes(2), Duration.ofSeconds(15));
+        static final Timeouts DEFAULT = new Timeouts(Duration.ofMinutes(2), Duration.ofSeconds(15));
     }
 
     /** A chain and its key, in PEM. */
@@ -102,7 +102,7 @@ final class AcmeClient {
         } catch (RuntimeException e) {
             // acme4j throws many exception types for unexpected responses.
             LOG.warn("the response of {} cannot be parsed", terms.directory(), e);
-            throw OrderFailure.nonsense(e);
+            throw OrderFailure.invalidResponse(e);
         }
     }
 
@@ -110,7 +110,7 @@ final class AcmeClient {
         if (isInterrupted(e)) {
             throw new InterruptedException();
         }
-        return e instanceof AcmeException known ? OrderFailure.of(known) : OrderFailure.nonsense(e);
+        return e instanceof AcmeException known ? OrderFailure.of(known) : OrderFailure.invalidResponse(e);
     }
 
     /** acme4j wraps the interruption in another exception. */
@@ -140,7 +140,7 @@ final class AcmeClient {
         if (authorization.getStatus() == Status.VALID) {
             return;
         }
-        try (Proof proof = Proof.open(terms.challenge(), authorization, challenges)) {
+        try (PublishedChallenge proof = PublishedChallenge.open(terms.challenge(), authorization, challenges)) {
             Challenge challenge = proof.challenge();
             challenge.trigger();
             Status end = Polling.until(authorization, JUDGED, bound);
@@ -218,9 +218,9 @@ final class AcmeClient {
      *
      * @param challenge ready for validation by the server
      */
-    private record Proof(Challenge challenge, Runnable closing) implements AutoCloseable {
+    private record PublishedChallenge(Challenge challenge, Runnable closing) implements AutoCloseable {
         /** @throws OrderFailure when the server does not offer this kind */
-        static Proof open(
+        static PublishedChallenge open(
                 io.weir.config.model.Certificate.Challenge kind, Authorization authorization, Challenges challenges)
                 throws OrderFailure, InterruptedException {
             return switch (kind) {
@@ -228,8 +228,8 @@ final class AcmeClient {
                     Http01Challenge http = authorization
                             .findChallenge(Http01Challenge.class)
                             .orElseThrow(() -> notOffered(kind, authorization));
-                    OrderRun.on(challenges.openHttp(http.getToken(), http.getAuthorization()));
-                    yield new Proof(http, () -> challenges.closeHttp(http.getToken()));
+                    OrderRun.await(challenges.openHttp(http.getToken(), http.getAuthorization()));
+                    yield new PublishedChallenge(http, () -> challenges.closeHttp(http.getToken()));
                 }
                 case TLS_ALPN_01 -> {
                     TlsAlpn01Challenge tls = authorization
@@ -246,15 +246,15 @@ final class AcmeClient {
                     + authorization.getIdentifier().getValue());
         }
 
-        private static Proof overTls(TlsAlpn01Challenge tls, Identifier host, Challenges challenges)
+        private static PublishedChallenge overTls(TlsAlpn01Challenge tls, Identifier host, Challenges challenges)
                 throws OrderFailure, InterruptedException {
             try {
                 KeyPair keys = Keys.of(AcmeKey.RSA); // acme4j signs this certificate with nothing else
                 X509Certificate certificate = tls.createCertificate(keys, host);
                 String name = host.getValue().toLowerCase(Locale.ROOT);
-                OrderRun.on(challenges.openTls(
+                OrderRun.await(challenges.openTls(
                         name, Keys.pem("CERTIFICATE", certificate.getEncoded()), Keys.pem(keys.getPrivate())));
-                return new Proof(tls, () -> challenges.closeTls(name));
+                return new PublishedChallenge(tls, () -> challenges.closeTls(name));
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a generated certificate cannot be encoded", e);
             }

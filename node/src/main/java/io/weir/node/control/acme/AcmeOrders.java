@@ -30,17 +30,20 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 /** Certificate ordering on this node. Orders run only while it hosts the singleton. */
 public final class AcmeOrders implements Orders, OrderCounters {
     private final OrderRun run;
-    private final Courses courses;
+    private final Courses history;
     private final InstantSource clock;
     private final AtomicLong issued = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
 
     private AcmeOrders(Ports ports) {
         AcmeClient client = new AcmeClient(
-                new AcmeAccounts(ports.vault, ports.secrets), ports.challenges, ports.secrets, AcmeClient.Bounds.USUAL);
+                new AcmeAccounts(ports.vault, ports.secrets),
+                ports.challenges,
+                ports.secrets,
+                AcmeClient.Timeouts.DEFAULT);
         clock = ports.clock;
-        courses = new Courses(ports.vault);
-        run = new OrderRun(client, courses, ports.kept, clock, () -> ThreadLocalRandom.current()
+        history = new Courses(ports.vault);
+        run = new OrderRun(client, history, ports.kept, clock, () -> ThreadLocalRandom.current()
                 .nextDouble());
     }
 
@@ -81,7 +84,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
         if (!(declared.source() instanceof Certificate.Source.Acme terms)) {
             return Optional.empty();
         }
-        OrderCourse course = courses.get(declared.name());
+        OrderCourse course = history.get(declared.name());
         Instant now = clock.instant();
         Instant due = run.due(declared.name(), terms, held.orElse(null));
         return Optional.of(new CertificateDesk.Order(
@@ -94,7 +97,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
 
     @Override
     public CompletionStage<Reach> anew(String certificate) {
-        return courses.asked(certificate);
+        return history.requestRenewal(certificate);
     }
 
     @Override

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundedClient extends HttpClient {
     private final HttpClient client;
-    private final Duration bound;
+    private final Duration timeout;
 
     /** @param bound timeout per request, up to the end of its response */
     BoundedClient(HttpClient client, Duration bound) {
         this.client = client;
-        this.bound = bound;
+        this.timeout = bound;
     }
 
     @Override
@@ -43,9 +43,9 @@ final class BoundedClient extends HttpClient {
         CompletableFuture<HttpResponse<T>> answer =
                 client.sendAsync(request, info -> new WholeBody<>(handler.apply(info)));
         try {
-            return answer.get(bound.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            throw new IOException("no response from " + request.uri() + " within " + bound.toMillis() + " ms", e);
+            throw new IOException("no response from " + request.uri() + " within " + timeout.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException known ? known : new IOException(e.getCause());
         } finally {

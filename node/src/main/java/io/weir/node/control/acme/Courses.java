@@ -36,17 +36,17 @@ final class Courses {
 
     /** Reads from a majority. Without one, nothing is ordered or recorded. Blocks. */
     OrderCourse fetch(String certificate) throws OrderFailure, InterruptedException {
-        return OrderRun.on(vault.fetchAgreed(id(certificate)))
+        return OrderRun.await(vault.fetchAgreed(id(certificate)))
                 .map(Courses::parse)
                 .orElse(OrderCourse.NEW);
     }
 
     /** Blocks until a majority has stored the state. */
     void put(String certificate, OrderCourse course) throws OrderFailure, InterruptedException {
-        OrderRun.on(vault.put(id(certificate), bytes(course)));
+        OrderRun.await(vault.put(id(certificate), bytes(course)));
     }
 
-    CompletionStage<Reach> asked(String certificate) {
+    CompletionStage<Reach> requestRenewal(String certificate) {
         return vault.put(id(certificate), bytes(get(certificate).asked()));
     }
 
@@ -61,7 +61,7 @@ final class Courses {
     }
 
     /** Writes without waiting, for use during shutdown. */
-    void putSoon(String certificate, OrderCourse course) {
+    void putAsync(String certificate, OrderCourse course) {
         vault.put(id(certificate), bytes(course));
     }
 

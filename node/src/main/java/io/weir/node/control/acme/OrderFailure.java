@@ -20,7 +20,7 @@ final class OrderFailure extends Exception {
     }
 
     private OrderFailure(String reason, Optional<Instant> retryAfter) {
-        super(plain(reason));
+        super(sanitize(reason));
         this.retryAfter = retryAfter;
     }
 
@@ -35,11 +35,11 @@ final class OrderFailure extends Exception {
                     e instanceof AcmeRateLimitedException limited ? limited.getRetryAfter() : Optional.empty();
             return new OrderFailure("the server rejected the request: " + text(refused.getProblem()), after);
         }
-        return nonsense(e);
+        return invalidResponse(e);
     }
 
     /** The server's response violates the protocol. */
-    static OrderFailure nonsense(Exception e) {
+    static OrderFailure invalidResponse(Exception e) {
         return new OrderFailure("the server's response is invalid: " + e.getMessage());
     }
 
@@ -54,7 +54,7 @@ final class OrderFailure extends Exception {
     }
 
     /** Sanitizes untrusted text. */
-    private static String plain(String text) {
+    private static String sanitize(String text) {
         StringBuilder plain = new StringBuilder();
         text.codePoints()
                 .limit(MAX)

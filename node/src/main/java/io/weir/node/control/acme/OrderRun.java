@@ -26,11 +26,11 @@ import org.slf4j.LoggerFactory;
 
 /** One order attempt, from the due check to storing the certificate. Blocks; runs only on the order thread. */
 final class OrderRun {
-    private static final long BOUND_SECONDS = 15;
+    private static final long TIMEOUT_SECONDS = 15;
     private static final Logger LOG = LoggerFactory.getLogger(OrderRun.class);
 
     private final AcmeClient client;
-    private final Courses courses;
+    private final Courses history;
     private final KeptCertificates kept;
     private final InstantSource clock;
     private final DoubleSupplier jitter;
@@ -38,7 +38,7 @@ final class OrderRun {
     /** @param jitter from 0 to 1 */
     OrderRun(AcmeClient client, Courses courses, KeptCertificates kept, InstantSource clock, DoubleSupplier jitter) {
         this.client = client;
-        this.courses = courses;
+        this.history = courses;
         this.kept = kept;
         this.clock = clock;
         this.jitter = jitter;
@@ -55,7 +55,7 @@ final class OrderRun {
 
     /** When the next order is due, according to local state. */
     Instant due(String name, Acme terms, @Nullable CertificateMaterial held) {
-        return due(courses.get(name), terms, Optional.ofNullable(held));
+        return due(history.get(name), terms, Optional.ofNullable(held));
     }
 
     private static Instant due(OrderCourse course, Acme terms, Optional<CertificateMaterial> held) {
@@ -69,8 +69,8 @@ final class OrderRun {
     Outcome order(Certificate certificate, Acme terms) throws InterruptedException {
         String name = certificate.name();
         try {
-            OrderCourse course = courses.fetch(name);
-            on(kept.refresh(Origin.ACME, name));
+            OrderCourse course = history.fetch(name);
+            await(kept.refresh(Origin.ACME, name));
             if (kept.isUnreadable(Origin.ACME, name)) {
                 throw new OrderFailure("its stored data cannot be decrypted with the cluster secret of this node");
             }
@@ -88,25 +88,25 @@ final class OrderRun {
 
     private Outcome attempt(String name, Acme terms, OrderCourse course) throws OrderFailure, InterruptedException {
         OrderCourse begun = course.begin(OrderTerms.of(terms), clock.instant(), jitter.getAsDouble());
-        courses.put(name, begun);
+        history.put(name, begun);
         try {
             return order(name, terms, begun);
         } catch (InterruptedException e) {
             LOG.info("certificate {}: its order is left to another node", name);
-            courses.putSoon(name, course);
+            history.putAsync(name, course);
             throw e;
         }
     }
 
     /** Removes obsolete state of certificates that are no longer configured. */
-    void tidy(Set<String> declared) {
-        for (String name : courses.names()) {
+    void cleanUp(Set<String> declared) {
+        for (String name : history.names()) {
             if (!declared.contains(name)) {
                 Optional<Validity> held = held(name);
-                if (courses.get(name).isOver(held, clock.instant())) {
+                if (history.get(name).isOver(held, clock.instant())) {
                     LOG.info("certificate {}: expired and no longer configured; removed", name);
                     kept.forget(Origin.ACME, name);
-                    courses.forget(name);
+                    history.forget(name);
                 }
             }
         }
@@ -124,10 +124,10 @@ final class OrderRun {
         LOG.info("certificate {}: ordering it for {} from {}", name, terms.hosts(), terms.directory());
         try {
             AcmeClient.Issued issued = client.order(terms);
-            on(kept.keep(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
+            await(kept.keep(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
             Validity validity =
                     Validity.of(kept.get(Origin.ACME, name).orElseThrow().chain());
-            courses.put(name, begun.succeeded(OrderTerms.of(terms), clock.instant(), validity));
+            history.put(name, begun.succeeded(OrderTerms.of(terms), clock.instant(), validity));
             LOG.info(
                     "certificate {}: issued, valid until {}; renewal starts at {}",
                     name,
@@ -154,7 +154,7 @@ final class OrderRun {
                 course.failures(),
                 course.notBefore());
         try {
-            courses.put(name, course);
+            history.put(name, course);
         } catch (OrderFailure e) {
             LOG.warn("certificate {}: the failure could not be recorded: {}", name, e.reason());
         }
@@ -166,9 +166,9 @@ final class OrderRun {
      *
      * @throws OrderFailure if the other nodes do not confirm it
      */
-    static <T> T on(CompletionStage<T> stage) throws OrderFailure, InterruptedException {
+    static <T> T await(CompletionStage<T> stage) throws OrderFailure, InterruptedException {
         try {
-            return stage.toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new OrderFailure("the other nodes do not reply");
         } catch (ExecutionException e) {

@@ -34,13 +34,13 @@ import org.slf4j.LoggerFactory;
  * dedicated thread. Orders run one at a time: there are few, and servers apply rate limits.
  */
 final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     /** Ticks to skip when ordering is impossible (no majority, or the vault is full). */
-    private static final int REST = 15;
+    private static final int BACKOFF_TICKS = 15;
 
     /** Ticks between cleanups of obsolete state. */
-    private static final int TIDY = 3600;
+    private static final int CLEANUP_TICKS = 3600;
 
     private static final Logger LOG = LoggerFactory.getLogger(Orderer.class);
 
@@ -52,7 +52,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     private String trying = "";
     private boolean busy;
     private int resting;
-    private int looks;
+    private int ticks;
 
     private Orderer(ActorContext<OrderCommand> context, OrderPorts ports) {
         super(context);
@@ -65,7 +65,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     }
 
     static Behavior<OrderCommand> create(OrderPorts ports) {
-        return create(ports, LOOK);
+        return create(ports, TICK_INTERVAL);
     }
 
     /** @param look the tick interval */
@@ -80,7 +80,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     @Override
     public Receive<OrderCommand> createReceive() {
         return newReceiveBuilder()
-                .onMessageEquals(OrderCommand.Own.TICK, this::look)
+                .onMessageEquals(OrderCommand.Own.TICK, this::tick)
                 .onMessage(OrderCommand.Ended.class, this::ended)
                 .onSignal(PostStop.class, signal -> leave())
                 .onSignal(PreRestart.class, signal -> leave())
@@ -92,27 +92,27 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
         return this;
     }
 
-    private Behavior<OrderCommand> look() {
-        if (++looks % TIDY == 0) {
+    private Behavior<OrderCommand> tick() {
+        if (++ticks % CLEANUP_TICKS == 0) {
             Set<String> declared = ports.live().get().certificates().stream()
                     .map(Certificate::name)
                     .collect(Collectors.toSet());
-            thread.execute(() -> ports.run().tidy(declared));
+            thread.execute(() -> ports.run().cleanUp(declared));
         }
         if (resting > 0) {
             resting--;
         } else if (!busy) {
-            Optional<Certificate> next = mostDue();
+            Optional<Certificate> next = longestOverdue();
             if (next.isEmpty() && !passedOver.isEmpty()) {
                 passedOver.clear();
-                next = mostDue();
+                next = longestOverdue();
             }
             next.ifPresent(this::begin);
         }
         return this;
     }
 
-    private Optional<Certificate> mostDue() {
+    private Optional<Certificate> longestOverdue() {
         Instant first = ports.clock().instant();
         Certificate found = null;
         for (Certificate one : ports.live().get().certificates()) {
@@ -154,7 +154,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
         busy = false;
         resting = 0;
         if (ended.outcome() == Outcome.NOT_TRIED) {
-            resting = REST;
+            resting = BACKOFF_TICKS;
             passedOver.add(trying);
         }
         ports.ended().accept(ended.outcome());

@@ -60,7 +60,7 @@ final class AcmeClientTest {
                 new AcmeAccounts(new MemoryVault(), secrets),
                 new NoChallenges(),
                 secrets,
-                new AcmeClient.Bounds(Duration.ofMillis(100), patience));
+                new AcmeClient.Timeouts(Duration.ofMillis(100), patience));
         try {
             client.order(terms);
             return fail("a certificate came out of nothing");

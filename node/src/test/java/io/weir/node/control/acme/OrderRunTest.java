@@ -51,7 +51,7 @@ final class OrderRunTest {
                 new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
-                new AcmeClient.Bounds(Duration.ofMillis(100), Duration.ofSeconds(10)));
+                new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
     }
 
     private Outcome order() throws InterruptedException {
@@ -141,13 +141,13 @@ final class OrderRunTest {
     void whatNoDocumentHasIsForgottenWhenItHasEnded() throws Exception {
         TestCertificate made = keep();
         courses.put("shop", OrderCourse.NEW);
-        run.tidy(Set.of());
+        run.cleanUp(Set.of());
         assertThat(kept.names(Origin.ACME)).containsExactly("shop");
         ahead = Duration.between(Instant.now(), made.leaf().getNotAfter().toInstant())
                 .plusDays(1);
-        run.tidy(Set.of("shop"));
+        run.cleanUp(Set.of("shop"));
         assertThat(kept.names(Origin.ACME)).containsExactly("shop");
-        run.tidy(Set.of());
+        run.cleanUp(Set.of());
         assertThat(kept.names(Origin.ACME)).isEmpty();
         assertThat(courses.names()).isEmpty();
     }

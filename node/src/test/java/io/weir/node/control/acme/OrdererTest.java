@@ -55,7 +55,7 @@ final class OrdererTest {
                 new AcmeAccounts(vault, secrets),
                 new NoChallenges(),
                 secrets,
-                new AcmeClient.Bounds(Duration.ofMillis(100), Duration.ofSeconds(10)));
+                new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
         InstantSource clock = InstantSource.system();
         OrderRun run = new OrderRun(client, new Courses(vault), new KeptCertificates(vault, clock), clock, () -> 0);
         return new OrderPorts(() -> document, Certificates.NONE, run, clock, outcomes::add);
