@@ -45,7 +45,7 @@ final class ServerConnections extends AbstractAcmeProvider {
         if (trust.isPresent()) {
             builder.sslContext(context(trust.get(), secrets));
         }
-        return new ServerConnections(new BoundedClient(builder.build(), patience));
+        return new ServerConnections(new BoundedHttpClient(builder.build(), patience));
     }
 
     private static SSLContext context(SecretRef trust, Secrets secrets) throws OrderFailure {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.control.acme.BoundedClient.WholeBody;
+import io.weir.node.control.acme.BoundedHttpClient.WholeBody;
 import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.testkit.MemoryVault;

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  * An HTTP client that buffers each response, with size and time limits. acme4j reads responses as unbounded streams,
  * and the JDK's streams cannot be interrupted.
  */
-final class BoundedClient extends HttpClient {
+final class BoundedHttpClient extends HttpClient {
     private final HttpClient client;
     private final Duration timeout;
 
     /** @param bound timeout per request, up to the end of its response */
-    BoundedClient(HttpClient client, Duration bound) {
+    BoundedHttpClient(HttpClient client, Duration bound) {
         this.client = client;
         this.timeout = bound;
     }
