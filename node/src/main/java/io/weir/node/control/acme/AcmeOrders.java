@@ -30,7 +30,7 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 /** Certificate ordering on this node. Orders run only while it hosts the singleton. */
 public final class AcmeOrders implements Orders, OrderCounters {
     private final OrderRun run;
-    private final Courses history;
+    private final OrderHistory history;
     private final InstantSource clock;
     private final AtomicLong issued = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
@@ -42,7 +42,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
                 ports.secrets,
                 AcmeClient.Timeouts.DEFAULT);
         clock = ports.clock;
-        history = new Courses(ports.vault);
+        history = new OrderHistory(ports.vault);
         run = new OrderRun(client, history, ports.kept, clock, () -> ThreadLocalRandom.current()
                 .nextDouble());
     }

@@ -30,13 +30,18 @@ final class OrderRun {
     private static final Logger LOG = LoggerFactory.getLogger(OrderRun.class);
 
     private final AcmeClient client;
-    private final Courses history;
+    private final OrderHistory history;
     private final KeptCertificates kept;
     private final InstantSource clock;
     private final DoubleSupplier jitter;
 
     /** @param jitter from 0 to 1 */
-    OrderRun(AcmeClient client, Courses courses, KeptCertificates kept, InstantSource clock, DoubleSupplier jitter) {
+    OrderRun(
+            AcmeClient client,
+            OrderHistory courses,
+            KeptCertificates kept,
+            InstantSource clock,
+            DoubleSupplier jitter) {
         this.client = client;
         this.history = courses;
         this.kept = kept;

@@ -31,7 +31,7 @@ final class OrderRunTest {
     private final ScriptedServer server = new ScriptedServer();
     private final AtomicInteger asked = new AtomicInteger();
     private final MemoryVault vault = new MemoryVault();
-    private final Courses courses = new Courses(vault);
+    private final OrderHistory courses = new OrderHistory(vault);
     private volatile Duration ahead = Duration.ZERO;
     private final KeptCertificates kept = new KeptCertificates(vault, this::now);
     private final OrderRun run = new OrderRun(client(), courses, kept, this::now, () -> 0);

@@ -57,7 +57,8 @@ final class OrdererTest {
                 secrets,
                 new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
         InstantSource clock = InstantSource.system();
-        OrderRun run = new OrderRun(client, new Courses(vault), new KeptCertificates(vault, clock), clock, () -> 0);
+        OrderRun run =
+                new OrderRun(client, new OrderHistory(vault), new KeptCertificates(vault, clock), clock, () -> 0);
         return new OrderPorts(() -> document, Certificates.NONE, run, clock, outcomes::add);
     }
 }

@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** The order state of each certificate. Replicated, so that it survives restarts and any node can report it. */
-final class Courses {
+final class OrderHistory {
     private static final String KIND = "acme-order";
     private static final int VERSION = 1;
 
     private final Vault vault;
 
-    Courses(Vault vault) {
+    OrderHistory(Vault vault) {
         this.vault = vault;
     }
 
@@ -31,13 +31,13 @@ final class Courses {
 
     /** Reads the local replica. Unreadable state is reset, since it is useful but not essential. */
     OrderCourse get(String certificate) {
-        return vault.get(id(certificate)).map(Courses::parse).orElse(OrderCourse.NEW);
+        return vault.get(id(certificate)).map(OrderHistory::parse).orElse(OrderCourse.NEW);
     }
 
     /** Reads from a majority. Without one, nothing is ordered or recorded. Blocks. */
     OrderCourse fetch(String certificate) throws OrderFailure, InterruptedException {
         return OrderRun.await(vault.fetchAgreed(id(certificate)))
-                .map(Courses::parse)
+                .map(OrderHistory::parse)
                 .orElse(OrderCourse.NEW);
     }
 
