@@ -57,7 +57,7 @@ final class AcmeAccounts {
             AccountRecord account = AccountRecord.parse(kept.get());
             return session.login(account.location(), account.keys());
         }
-        return create(session, terms, Keys.ec());
+        return create(session, terms, AcmeKeys.ec());
     }
 
     /** Replaces an account that the server no longer recognizes, reusing its key. */

@@ -91,7 +91,7 @@ final class AcmeClient {
                 prove(authorization, terms, bound);
             }
             require(Polling.until(order, READY, bound), order);
-            KeyPair keys = Keys.of(terms.key());
+            KeyPair keys = AcmeKeys.of(terms.key());
             if (order.getStatus() == Status.READY) {
                 order.execute(keys);
             }
@@ -178,7 +178,7 @@ final class AcmeClient {
         } catch (IOException e) {
             throw new IllegalStateException("writing to a string failed", e);
         }
-        return new Issued(chain.toString(), Keys.pem(keys.getPrivate()));
+        return new Issued(chain.toString(), AcmeKeys.pem(keys.getPrivate()));
     }
 
     /** Polls a resource's status with backoff, honouring {@code Retry-After}. Blocks. */
@@ -249,11 +249,11 @@ final class AcmeClient {
         private static PublishedChallenge overTls(TlsAlpn01Challenge tls, Identifier host, Challenges challenges)
                 throws OrderFailure, InterruptedException {
             try {
-                KeyPair keys = Keys.of(AcmeKey.RSA); // acme4j signs this certificate with nothing else
+                KeyPair keys = AcmeKeys.of(AcmeKey.RSA); // acme4j signs this certificate with nothing else
                 X509Certificate certificate = tls.createCertificate(keys, host);
                 String name = host.getValue().toLowerCase(Locale.ROOT);
                 OrderRun.await(challenges.openTls(
-                        name, Keys.pem("CERTIFICATE", certificate.getEncoded()), Keys.pem(keys.getPrivate())));
+                        name, AcmeKeys.pem("CERTIFICATE", certificate.getEncoded()), AcmeKeys.pem(keys.getPrivate())));
                 return new PublishedChallenge(tls, () -> challenges.closeTls(name));
             } catch (CertificateEncodingException e) {
                 throw new IllegalStateException("a generated certificate cannot be encoded", e);

@@ -10,10 +10,10 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
 /** Generates keys and writes PEM (RFC 7468). */
-final class Keys {
+final class AcmeKeys {
     private static final int RSA_BITS = 2048;
 
-    private Keys() {}
+    private AcmeKeys() {}
 
     static KeyPair of(AcmeKey kind) {
         return kind == AcmeKey.EC ? ec() : rsa();
