@@ -49,7 +49,7 @@ final class AcmeAccounts {
 
     /** Logs in with the stored account, creating one if needed. */
     Login login(Session session, Acme terms) throws AcmeException, OrderFailure, InterruptedException {
-        Optional<byte[]> kept = OrderRun.await(vault.fetch(id(terms)));
+        Optional<byte[]> kept = OrderAttempt.await(vault.fetch(id(terms)));
         if (kept.isEmpty() && vault.isUnreadable(id(terms))) {
             throw new OrderFailure("its account cannot be decrypted with the cluster secret of this node");
         }
@@ -77,7 +77,7 @@ final class AcmeAccounts {
         String agreed =
                 session.getMetadata().getTermsOfService().map(Object::toString).orElse("(none given)");
         Login login = builder.createLogin(session);
-        OrderRun.await(vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
+        OrderAttempt.await(vault.put(id(terms), new AccountRecord(keys, login.getAccountLocation()).bytes()));
         LOG.info("ACME account {} was created; terms of service: {}", login.getAccountLocation(), agreed);
         return login;
     }

@@ -228,7 +228,7 @@ final class AcmeClient {
                     Http01Challenge http = authorization
                             .findChallenge(Http01Challenge.class)
                             .orElseThrow(() -> notOffered(kind, authorization));
-                    OrderRun.await(challenges.openHttp(http.getToken(), http.getAuthorization()));
+                    OrderAttempt.await(challenges.openHttp(http.getToken(), http.getAuthorization()));
                     yield new PublishedChallenge(http, () -> challenges.closeHttp(http.getToken()));
                 }
                 case TLS_ALPN_01 -> {
@@ -252,7 +252,7 @@ final class AcmeClient {
                 KeyPair keys = AcmeKeys.of(AcmeKey.RSA); // acme4j signs this certificate with nothing else
                 X509Certificate certificate = tls.createCertificate(keys, host);
                 String name = host.getValue().toLowerCase(Locale.ROOT);
-                OrderRun.await(challenges.openTls(
+                OrderAttempt.await(challenges.openTls(
                         name, AcmeKeys.pem("CERTIFICATE", certificate.getEncoded()), AcmeKeys.pem(keys.getPrivate())));
                 return new PublishedChallenge(tls, () -> challenges.closeTls(name));
             } catch (CertificateEncodingException e) {

@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.control.acme.OrderRun.Outcome;
+import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.Orderer.OrderPorts;
 import io.weir.node.control.certificates.CertificateRegister.Orders;
 import io.weir.node.control.certificates.Challenges;
@@ -29,7 +29,7 @@ import org.apache.pekko.cluster.typed.SingletonActor;
 
 /** Certificate ordering on this node. Orders run only while it hosts the singleton. */
 public final class AcmeOrders implements Orders, OrderCounters {
-    private final OrderRun run;
+    private final OrderAttempt run;
     private final OrderHistory history;
     private final InstantSource clock;
     private final AtomicLong issued = new AtomicLong();
@@ -43,7 +43,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
                 AcmeClient.Timeouts.DEFAULT);
         clock = ports.clock;
         history = new OrderHistory(ports.vault);
-        run = new OrderRun(client, history, ports.kept, clock, () -> ThreadLocalRandom.current()
+        run = new OrderAttempt(client, history, ports.kept, clock, () -> ThreadLocalRandom.current()
                 .nextDouble());
     }
 

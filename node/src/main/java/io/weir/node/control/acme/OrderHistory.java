@@ -36,14 +36,14 @@ final class OrderHistory {
 
     /** Reads from a majority. Without one, nothing is ordered or recorded. Blocks. */
     OrderCourse fetch(String certificate) throws OrderFailure, InterruptedException {
-        return OrderRun.await(vault.fetchAgreed(id(certificate)))
+        return OrderAttempt.await(vault.fetchAgreed(id(certificate)))
                 .map(OrderHistory::parse)
                 .orElse(OrderCourse.NEW);
     }
 
     /** Blocks until a majority has stored the state. */
     void put(String certificate, OrderCourse course) throws OrderFailure, InterruptedException {
-        OrderRun.await(vault.put(id(certificate), bytes(course)));
+        OrderAttempt.await(vault.put(id(certificate), bytes(course)));
     }
 
     CompletionStage<Reach> requestRenewal(String certificate) {

@@ -3,7 +3,7 @@ package io.weir.node.control.acme;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.control.acme.OrderRun.Outcome;
+import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.state.Certificates;
 import java.time.Duration;
 import java.time.Instant;
@@ -182,7 +182,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     record OrderPorts(
             Supplier<GatewayConfig> live,
             Certificates certificates,
-            OrderRun run,
+            OrderAttempt run,
             InstantSource clock,
             Consumer<Outcome> ended) {}
 }

@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.control.acme.OrderRun.Outcome;
+import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.Orderer.OrderCommand;
 import io.weir.node.control.acme.Orderer.OrderPorts;
 import io.weir.node.control.acme.ScriptedServer.Reply;
@@ -57,8 +57,8 @@ final class OrdererTest {
                 secrets,
                 new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
         InstantSource clock = InstantSource.system();
-        OrderRun run =
-                new OrderRun(client, new OrderHistory(vault), new KeptCertificates(vault, clock), clock, () -> 0);
+        OrderAttempt run =
+                new OrderAttempt(client, new OrderHistory(vault), new KeptCertificates(vault, clock), clock, () -> 0);
         return new OrderPorts(() -> document, Certificates.NONE, run, clock, outcomes::add);
     }
 }

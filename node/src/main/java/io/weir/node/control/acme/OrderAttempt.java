@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One order attempt, from the due check to storing the certificate. Blocks; runs only on the order thread. */
-final class OrderRun {
+final class OrderAttempt {
     private static final long TIMEOUT_SECONDS = 15;
-    private static final Logger LOG = LoggerFactory.getLogger(OrderRun.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OrderAttempt.class);
 
     private final AcmeClient client;
     private final OrderHistory history;
@@ -36,7 +36,7 @@ final class OrderRun {
     private final DoubleSupplier jitter;
 
     /** @param jitter from 0 to 1 */
-    OrderRun(
+    OrderAttempt(
             AcmeClient client,
             OrderHistory courses,
             KeptCertificates kept,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.control.acme.OrderRun.Outcome;
+import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-final class OrderRunTest {
+final class OrderAttemptTest {
     private static final TestCa CA = TestCa.root("root");
 
     private final ScriptedServer server = new ScriptedServer();
@@ -34,7 +34,7 @@ final class OrderRunTest {
     private final OrderHistory courses = new OrderHistory(vault);
     private volatile Duration ahead = Duration.ZERO;
     private final KeptCertificates kept = new KeptCertificates(vault, this::now);
-    private final OrderRun run = new OrderRun(client(), courses, kept, this::now, () -> 0);
+    private final OrderAttempt run = new OrderAttempt(client(), courses, kept, this::now, () -> 0);
 
     @AfterEach
     void end() {
