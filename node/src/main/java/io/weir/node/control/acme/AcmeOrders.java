@@ -3,7 +3,7 @@ package io.weir.node.control.acme;
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.acme.OrderAttempt.Outcome;
-import io.weir.node.control.acme.Orderer.OrderPorts;
+import io.weir.node.control.acme.OrderScheduler.OrderPorts;
 import io.weir.node.control.certificates.CertificateRegister.Orders;
 import io.weir.node.control.certificates.Challenges;
 import io.weir.node.control.certificates.KeptCertificates;
@@ -67,7 +67,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
     public static AcmeOrders start(ActorSystem<?> system, Ports ports, Supplier<GatewayConfig> live) {
         AcmeOrders orders = new AcmeOrders(ports);
         OrderPorts work = new OrderPorts(live, ports.certificates, orders.run, ports.clock, orders::count);
-        ClusterSingleton.get(system).init(SingletonActor.of(Orderer.create(work), "weir-acme"));
+        ClusterSingleton.get(system).init(SingletonActor.of(OrderScheduler.create(work), "weir-acme"));
         return orders;
     }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * The cluster singleton that orders certificates. Every second it picks the most overdue one and orders it on a
  * dedicated thread. Orders run one at a time: there are few, and servers apply rate limits.
  */
-final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
+final class OrderScheduler extends AbstractBehavior<OrderScheduler.OrderCommand> {
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     /** Ticks to skip when ordering is impossible (no majority, or the vault is full). */
@@ -42,7 +42,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     /** Ticks between cleanups of obsolete state. */
     private static final int CLEANUP_TICKS = 3600;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Orderer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(OrderScheduler.class);
 
     private final OrderPorts ports;
     private final ExecutorService thread;
@@ -54,7 +54,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     private int resting;
     private int ticks;
 
-    private Orderer(ActorContext<OrderCommand> context, OrderPorts ports) {
+    private OrderScheduler(ActorContext<OrderCommand> context, OrderPorts ports) {
         super(context);
         this.ports = ports;
         this.thread = Executors.newSingleThreadExecutor(run -> {
@@ -72,7 +72,7 @@ final class Orderer extends AbstractBehavior<Orderer.OrderCommand> {
     static Behavior<OrderCommand> create(OrderPorts ports, Duration look) {
         Behavior<OrderCommand> orderer = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(OrderCommand.Own.TICK, look);
-            return new Orderer(context, ports);
+            return new OrderScheduler(context, ports);
         }));
         return Behaviors.supervise(orderer).onFailure(SupervisorStrategy.restart());
     }

@@ -3,8 +3,8 @@ package io.weir.node.control.acme;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.acme.OrderAttempt.Outcome;
-import io.weir.node.control.acme.Orderer.OrderCommand;
-import io.weir.node.control.acme.Orderer.OrderPorts;
+import io.weir.node.control.acme.OrderScheduler.OrderCommand;
+import io.weir.node.control.acme.OrderScheduler.OrderPorts;
 import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.secret.LocalSecrets;
@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 
-final class OrdererTest {
+final class OrderSchedulerTest {
     private final MemoryVault vault = new MemoryVault();
     private final List<Outcome> outcomes = new CopyOnWriteArrayList<>();
 
@@ -39,7 +39,7 @@ final class OrdererTest {
                             "test.yaml")
                     .orThrow();
             ActorSystem<OrderCommand> orderer =
-                    ActorSystem.create(Orderer.create(ports(document), Duration.ofMillis(10)), "orders");
+                    ActorSystem.create(OrderScheduler.create(ports(document), Duration.ofMillis(10)), "orders");
             Await.until(() -> "shop was tried: " + outcomes, () -> outcomes.contains(Outcome.FAILED));
             Await.until(
                     () -> "the broken one is looked at again: " + outcomes,
