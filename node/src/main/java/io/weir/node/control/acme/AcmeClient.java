@@ -85,7 +85,7 @@ final class AcmeClient {
     private Issued order(Acme terms, Instant bound) throws OrderFailure, InterruptedException {
         try {
             Session session = new Session(
-                    terms.directory(), ServerConnections.trusting(terms.trust(), secrets, bounds.request()));
+                    terms.directory(), AcmeServerProvider.trusting(terms.trust(), secrets, bounds.request()));
             Order order = newOrder(session, terms);
             for (Authorization authorization : order.getAuthorizations()) {
                 prove(authorization, terms, bound);

@@ -27,10 +27,10 @@ import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.AbstractAcmeProvider;
 
 /** An acme4j provider for any ACME server whose certificate verifies against {@code trust}. */
-final class ServerConnections extends AbstractAcmeProvider {
+final class AcmeServerProvider extends AbstractAcmeProvider {
     private final HttpClient client;
 
-    private ServerConnections(HttpClient client) {
+    private AcmeServerProvider(HttpClient client) {
         this.client = client;
     }
 
@@ -38,14 +38,14 @@ final class ServerConnections extends AbstractAcmeProvider {
      * @param patience timeout per request
      * @throws OrderFailure if {@code trust} cannot be read
      */
-    static ServerConnections trusting(Optional<SecretRef> trust, Secrets secrets, Duration patience)
+    static AcmeServerProvider trusting(Optional<SecretRef> trust, Secrets secrets, Duration patience)
             throws OrderFailure {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().connectTimeout(patience).followRedirects(HttpClient.Redirect.NORMAL);
         if (trust.isPresent()) {
             builder.sslContext(context(trust.get(), secrets));
         }
-        return new ServerConnections(new BoundedHttpClient(builder.build(), patience));
+        return new AcmeServerProvider(new BoundedHttpClient(builder.build(), patience));
     }
 
     private static SSLContext context(SecretRef trust, Secrets secrets) throws OrderFailure {
