@@ -39,7 +39,7 @@ public final class AuditCheck {
         Optional<Entry> first = lines.isEmpty() ? Optional.empty() : AuditLine.read(lines.get(0));
         out.println(lines.size() + " entries"
                 + first.map(entry -> " of " + entry.node()).orElse("") + ", whole"
-                + first.filter(entry -> !entry.previous().equals(AuditLine.NOTHING))
+                + first.filter(entry -> !entry.previous().equals(AuditLine.INITIAL_HASH))
                         .map(entry -> "; older ones are in another file")
                         .orElse(""));
         return true;

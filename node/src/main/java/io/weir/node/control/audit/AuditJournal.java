@@ -49,7 +49,7 @@ final class AuditJournal {
         if (broken >= 0) {
             LOG.error("{}: line {} was modified, or lines before it are missing", file, broken + 1);
         }
-        String last = lastHash(lines).or(() -> lastHash(aside(file, 1))).orElse(AuditLine.NOTHING);
+        String last = lastHash(lines).or(() -> lastHash(aside(file, 1))).orElse(AuditLine.INITIAL_HASH);
         FileChannel channel = append(file);
         if (channel.size() > 0 && broken == lines.size() - 1) {
             // A full disk or a crash left a partial line.

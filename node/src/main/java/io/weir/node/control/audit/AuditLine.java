@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class AuditLine {
     /** The previous hash of a node's first entry. */
-    static final String NOTHING = "0".repeat(64);
+    static final String INITIAL_HASH = "0".repeat(64);
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String HASH = ",\"hash\":\"";

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Replicates a bounded number of entries from all nodes. This node's entries are retained longer in its journal. Thread-safe. */
 public final class ClusterAudit implements AuditLog {
     /** Total entries held on each node, about 5 MB. */
-    static final int HELD = 10_000;
+    static final int MAX_ENTRIES = 10_000;
 
     private static final int SHARDS = 512;
     private static final long ROTATE_BYTES = 10L * 1024 * 1024;
@@ -83,8 +83,8 @@ public final class ClusterAudit implements AuditLog {
     }
 
     private void forgetOldest() {
-        if (held.size() > HELD + HELD / 10) {
-            Set<String> gone = AuditSurplus.of(held, HELD);
+        if (held.size() > MAX_ENTRIES + MAX_ENTRIES / 10) {
+            Set<String> gone = Eviction.of(held, MAX_ENTRIES);
             gone.forEach(held::remove);
             entries.forget(gone);
         }
@@ -167,20 +167,19 @@ public final class ClusterAudit implements AuditLog {
      * unprivileged clients cannot flush out real changes by failing often. All nodes hold the same entries and so evict
      * the same ones.
      */
-    static final class AuditSurplus {
+    static final class Eviction {
         private static final int SHARE_OF_REFUSALS = 5;
 
-        private AuditSurplus() {}
+        private Eviction() {}
 
         /** @param most number of entries to retain */
         static Set<String> of(SortedMap<String, Entry> held, int most) {
             Set<String> gone = new LinkedHashSet<>();
             int over = Math.max(0, held.size() - most);
-            long refusals =
-                    held.values().stream().filter(AuditSurplus::isRefusal).count();
+            long refusals = held.values().stream().filter(Eviction::isRefusal).count();
             long beyondShare = Math.max(0, refusals - most / SHARE_OF_REFUSALS);
             held.values().stream()
-                    .filter(AuditSurplus::isRefusal)
+                    .filter(Eviction::isRefusal)
                     .limit(Math.min(over, beyondShare))
                     .forEach(entry -> gone.add(entry.id()));
             held.keySet().stream()

@@ -65,7 +65,7 @@ class ClusterAuditTest {
         List<String> lines = Files.readAllLines(directory.resolve("audit/audit.jsonl"));
         assertThat(lines).hasSize(4);
         assertThat(AuditLine.firstBroken(lines)).isEqualTo(-1);
-        assertThat(AuditLine.read(lines.get(0)).orElseThrow().previous()).isEqualTo(AuditLine.NOTHING);
+        assertThat(AuditLine.read(lines.get(0)).orElseThrow().previous()).isEqualTo(AuditLine.INITIAL_HASH);
     }
 
     @Test
