@@ -54,7 +54,7 @@ final class CertificateSources {
     private Held ofFiles(Certificate certificate, Certificate.Source.Pem pem, boolean decided)
             throws UnusableCertificate {
         Map<Path, FileMark> marks = files.marks(pem);
-        Assembly texts = files.read(pem);
+        CertificateTexts texts = files.read(pem);
         Instant now = clock.instant();
         CertificateMaterial material =
                 decided ? texts.assemble(certificate.name(), now) : texts.judge(certificate.name(), now);
@@ -88,7 +88,7 @@ final class CertificateSources {
     /** Uses local state only. */
     Held kept(Certificate certificate, StoredCertificate stored, boolean decided) throws UnusableCertificate {
         Instant now = clock.instant();
-        Assembly texts = stored.texts();
+        CertificateTexts texts = stored.texts();
         CertificateMaterial material =
                 decided ? texts.assemble(certificate.name(), now) : texts.judge(certificate.name(), now);
         return Held.kept(certificate, Optional.of(material), stored.since(), texts.remark(material, now));

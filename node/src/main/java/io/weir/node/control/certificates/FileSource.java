@@ -21,16 +21,17 @@ final class FileSource {
         this.secrets = secrets;
     }
 
-    Assembly read(Certificate.Source.Pem source) throws UnusableCertificate {
-        Assembly.Named chain = named(source.chain());
-        Assembly.Named key = source.key().equals(source.chain()) ? chain : named(source.key());
+    CertificateTexts read(Certificate.Source.Pem source) throws UnusableCertificate {
+        CertificateTexts.Named chain = named(source.chain());
+        CertificateTexts.Named key = source.key().equals(source.chain()) ? chain : named(source.key());
         Optional<SecretRef> ocsp = source.ocsp();
-        return new Assembly(chain, key, ocsp.isPresent() ? named(ocsp.get()) : new Assembly.Named("", new byte[0]));
+        return new CertificateTexts(
+                chain, key, ocsp.isPresent() ? named(ocsp.get()) : new CertificateTexts.Named("", new byte[0]));
     }
 
-    private Assembly.Named named(SecretRef ref) throws UnusableCertificate {
+    private CertificateTexts.Named named(SecretRef ref) throws UnusableCertificate {
         try {
-            return new Assembly.Named(ref.toString(), secrets.read(ref));
+            return new CertificateTexts.Named(ref.toString(), secrets.read(ref));
         } catch (IOException e) {
             throw new UnusableCertificate(String.valueOf(e.getMessage()));
         }
@@ -39,7 +40,7 @@ final class FileSource {
     /** Checks that this node has the secrets it would need to place the order. */
     void require(Certificate.Source.Acme source) throws UnusableCertificate {
         if (source.trust().isPresent()) {
-            Assembly.Named trust = named(source.trust().get());
+            CertificateTexts.Named trust = named(source.trust().get());
             if (PemText.read(trust.text(), trust.what()).certificates().isEmpty()) {
                 throw new UnusableCertificate(trust.what() + " has no certificate in PEM");
             }

@@ -62,7 +62,7 @@ final class FileWatch {
     private void read(Held held, Certificate.Source.Pem pem, Map<Path, FileMark> now) {
         String name = held.declared().name();
         try {
-            Assembly texts = files.read(pem);
+            CertificateTexts texts = files.read(pem);
             Instant time = clock.instant();
             CertificateMaterial read = texts.judge(name, time);
             boolean same = Board.isSame(Optional.of(read), held.material());

@@ -180,11 +180,11 @@ public final class KeptCertificates {
             return part;
         }
 
-        Assembly texts() {
-            return new Assembly(
-                    new Assembly.Named("its chain", chain),
-                    new Assembly.Named("its key", key),
-                    new Assembly.Named("its OCSP response", ocsp));
+        CertificateTexts texts() {
+            return new CertificateTexts(
+                    new CertificateTexts.Named("its chain", chain),
+                    new CertificateTexts.Named("its key", key),
+                    new CertificateTexts.Named("its OCSP response", ocsp));
         }
 
         @Override

@@ -2,8 +2,8 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.control.certificates.Assembly.OcspResponse;
 import io.weir.node.control.certificates.Board.Shelf;
+import io.weir.node.control.certificates.CertificateTexts.OcspResponse;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.decide.certificate.Expiry;

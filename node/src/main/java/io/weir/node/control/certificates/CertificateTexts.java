@@ -23,7 +23,7 @@ import org.bouncycastle.cert.ocsp.SingleResp;
  *
  * @param ocsp empty if none
  */
-record Assembly(Named chain, Named key, Named ocsp) {
+record CertificateTexts(Named chain, Named key, Named ocsp) {
     /** @param content must not be modified; may be a private key */
     record Named(String what, byte[] content) {
         String text() {

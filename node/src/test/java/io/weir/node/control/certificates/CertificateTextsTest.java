@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-final class AssemblyTest {
+final class CertificateTextsTest {
     private static final TestCa ROOT = TestCa.root("Test Root");
     private static final TestCa MIDDLE = ROOT.intermediate("Test Middle");
     private static final TestCertificate GOOD = MIDDLE.leaf("shop.example.com").issue();
@@ -34,11 +34,12 @@ final class AssemblyTest {
     }
 
     private static CertificateMaterial judge(String chain, String key, String ocsp) throws UnusableCertificate {
-        return new Assembly(named("CHAIN", chain), named("KEY", key), named("OCSP", ocsp)).judge("shop", Instant.now());
+        return new CertificateTexts(named("CHAIN", chain), named("KEY", key), named("OCSP", ocsp))
+                .judge("shop", Instant.now());
     }
 
-    private static Assembly.Named named(String what, String text) {
-        return new Assembly.Named(what, text.getBytes(StandardCharsets.UTF_8));
+    private static CertificateTexts.Named named(String what, String text) {
+        return new CertificateTexts.Named(what, text.getBytes(StandardCharsets.UTF_8));
     }
 
     static Stream<Arguments> refusals() {
@@ -149,13 +150,16 @@ final class AssemblyTest {
     void aResponseIsStapledWhileItIsFresh() throws UnusableCertificate {
         byte[] fresh = MadeByHand.ocsp(OTHER, ROOT, Instant.now().plus(Duration.ofDays(1)));
         byte[] old = MadeByHand.ocsp(OTHER, ROOT, Instant.now().minus(Duration.ofDays(1)));
-        Assembly texts = new Assembly(
-                named("CHAIN", OTHER.chainPem()), named("KEY", OTHER.keyPem()), new Assembly.Named("OCSP", fresh));
+        CertificateTexts texts = new CertificateTexts(
+                named("CHAIN", OTHER.chainPem()),
+                named("KEY", OTHER.keyPem()),
+                new CertificateTexts.Named("OCSP", fresh));
         CertificateMaterial stapled = texts.judge("other", Instant.now());
         assertArrayEquals(fresh, stapled.ocsp());
         assertEquals("", texts.remark(stapled, Instant.now()));
 
-        Assembly late = new Assembly(texts.chain(), texts.key(), new Assembly.Named("OCSP", old));
+        CertificateTexts late =
+                new CertificateTexts(texts.chain(), texts.key(), new CertificateTexts.Named("OCSP", old));
         CertificateMaterial bare = late.judge("other", Instant.now());
         assertEquals(0, bare.ocsp().length);
         assertEquals("OCSP is too old to be stapled", late.remark(bare, Instant.now()));
@@ -165,8 +169,10 @@ final class AssemblyTest {
     void aResponseAboutAnotherCertificateOrNoResponseIsRefused() {
         byte[] other = MadeByHand.ocsp(OTHER, ROOT, Instant.now().plus(Duration.ofDays(1)));
         for (byte[] ocsp : List.of(other, new byte[] {0x30, 3, 1, 2, 3}, "%%%".getBytes(StandardCharsets.UTF_8))) {
-            Assembly texts = new Assembly(
-                    named("CHAIN", GOOD.chainPem()), named("KEY", GOOD.keyPem()), new Assembly.Named("OCSP", ocsp));
+            CertificateTexts texts = new CertificateTexts(
+                    named("CHAIN", GOOD.chainPem()),
+                    named("KEY", GOOD.keyPem()),
+                    new CertificateTexts.Named("OCSP", ocsp));
             UnusableCertificate refused =
                     assertThrows(UnusableCertificate.class, () -> texts.judge("shop", Instant.now()));
             assertTrue(refused.reason().startsWith("OCSP is not a"), refused.reason());
@@ -185,9 +191,9 @@ final class AssemblyTest {
             for (int change = random.nextInt(4); change >= 0; change--) {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(256);
             }
-            Assembly.Named one = new Assembly.Named("TEXT", damaged);
+            CertificateTexts.Named one = new CertificateTexts.Named("TEXT", damaged);
             try {
-                new Assembly(one, one, named("", "")).judge("shop", Instant.now());
+                new CertificateTexts(one, one, named("", "")).judge("shop", Instant.now());
             } catch (UnusableCertificate e) {
                 assertFalse(e.reason().contains(secret), "seed " + seed);
             }
@@ -197,7 +203,8 @@ final class AssemblyTest {
     @Test
     void nothingShowsTheKey() throws UnusableCertificate {
         String secret = GOOD.keyPem().split("\n", -1)[1];
-        Assembly texts = new Assembly(named("C", GOOD.chainPem()), named("K", GOOD.keyPem()), named("", ""));
+        CertificateTexts texts =
+                new CertificateTexts(named("C", GOOD.chainPem()), named("K", GOOD.keyPem()), named("", ""));
         assertFalse(texts.toString().contains(secret));
         assertFalse(texts.judge("shop", Instant.now()).toString().contains(secret));
     }
