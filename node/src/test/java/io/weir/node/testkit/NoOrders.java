@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.CertificateRegister.Orders;
+import io.weir.node.control.certificates.CertificateRegister.CertificateOrders;
 import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;
@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Nothing is ordered. */
-public final class NoOrders implements Orders {
+public final class NoOrders implements CertificateOrders {
     @Override
     public Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held) {
         return Optional.empty();
     }
 
     @Override
-    public CompletionStage<Reach> anew(String certificate) {
+    public CompletionStage<Reach> renew(String certificate) {
         return CompletableFuture.completedFuture(Reach.EVERY_NODE);
     }
 }

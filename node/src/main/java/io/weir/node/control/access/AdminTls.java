@@ -76,7 +76,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
         held = reload(held);
-        expiry.look(held.credential.leaf().getNotAfter().toInstant(), Instant.now());
+        expiry.check(held.credential.leaf().getNotAfter().toInstant(), Instant.now());
     }
 
     private Held reload(Held before) {

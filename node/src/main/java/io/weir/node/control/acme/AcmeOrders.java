@@ -4,7 +4,7 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.OrderScheduler.OrderPorts;
-import io.weir.node.control.certificates.CertificateRegister.Orders;
+import io.weir.node.control.certificates.CertificateRegister.CertificateOrders;
 import io.weir.node.control.certificates.Challenges;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.secret.Vault;
@@ -28,7 +28,7 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /** Certificate ordering on this node. Orders run only while it hosts the singleton. */
-public final class AcmeOrders implements Orders, OrderCounters {
+public final class AcmeOrders implements CertificateOrders, OrderCounters {
     private final OrderAttempt run;
     private final OrderHistory history;
     private final InstantSource clock;
@@ -96,7 +96,7 @@ public final class AcmeOrders implements Orders, OrderCounters {
     }
 
     @Override
-    public CompletionStage<Reach> anew(String certificate) {
+    public CompletionStage<Reach> renew(String certificate) {
         return history.requestRenewal(certificate);
     }
 

@@ -110,7 +110,7 @@ final class OrderAttempt {
                 Optional<Validity> held = held(name);
                 if (history.get(name).isOver(held, clock.instant())) {
                     LOG.info("certificate {}: expired and no longer configured; removed", name);
-                    kept.forget(Origin.ACME, name);
+                    kept.remove(Origin.ACME, name);
                     history.forget(name);
                 }
             }
@@ -129,7 +129,7 @@ final class OrderAttempt {
         LOG.info("certificate {}: ordering it for {} from {}", name, terms.hosts(), terms.directory());
         try {
             AcmeClient.Issued issued = client.order(terms);
-            await(kept.keep(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
+            await(kept.store(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
             Validity validity =
                     Validity.of(kept.get(Origin.ACME, name).orElseThrow().chain());
             history.put(name, begun.succeeded(OrderTerms.of(terms), clock.instant(), validity));

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Board {
     private final CopyOnWriteArrayList<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
-    private volatile Shelf live = new Shelf(Map.of());
-    private volatile List<Shelf> staged = List.of();
+    private volatile CertificateSet live = new CertificateSet(Map.of());
+    private volatile List<CertificateSet> staged = List.of();
 
     @Nullable
     CertificateMaterial current(String name) {
@@ -33,13 +33,13 @@ final class Board {
         return held == null ? null : held.material().orElse(null);
     }
 
-    Shelf live() {
+    CertificateSet live() {
         return live;
     }
 
     /** The live set comes first. */
-    synchronized List<Shelf> shelves() {
-        List<Shelf> all = new ArrayList<>(staged);
+    synchronized List<CertificateSet> sets() {
+        List<CertificateSet> all = new ArrayList<>(staged);
         all.add(0, live);
         return all;
     }
@@ -48,29 +48,29 @@ final class Board {
         listeners.add(listener);
     }
 
-    void stage(Shelf shelf) {
+    void stage(CertificateSet shelf) {
         changing(Set.of(), () -> {
-            List<Shelf> more = new ArrayList<>(staged);
+            List<CertificateSet> more = new ArrayList<>(staged);
             more.add(shelf);
             staged = List.copyOf(more);
         });
     }
 
-    void discard(Shelf shelf) {
+    void discard(CertificateSet shelf) {
         changing(Set.of(), () -> remove(shelf));
     }
 
-    private void remove(Shelf shelf) {
+    private void remove(CertificateSet shelf) {
         staged = staged.stream().filter(one -> one != shelf).toList();
     }
 
-    void activate(Shelf shelf) {
+    void activate(CertificateSet shelf) {
         Set<String> names = new TreeSet<>(shelf.byName().keySet());
         names.addAll(live.byName().keySet());
         changing(names, () -> {
             for (Held fresh : shelf.all()) {
                 Held old = live.get(fresh.declared().name());
-                if (old != null && isNoNews(old, fresh)) {
+                if (old != null && isUpToDate(old, fresh)) {
                     shelf.put(old);
                 }
             }
@@ -80,7 +80,7 @@ final class Board {
     }
 
     /** Whether the live certificate is identical to the candidate or was read after it. */
-    private static boolean isNoNews(Held old, Held fresh) {
+    private static boolean isUpToDate(Held old, Held fresh) {
         return old.declared().equals(fresh.declared())
                 && (isSame(old.material(), fresh.material()) || old.since().isAfter(fresh.since()));
     }
@@ -98,7 +98,7 @@ final class Board {
     /** Replaces {@code before} with {@code after}, unless it has been removed. */
     void replace(Held before, Held after) {
         changing(Set.of(before.declared().name()), () -> {
-            for (Shelf shelf : shelves()) {
+            for (CertificateSet shelf : sets()) {
                 if (before.equals(shelf.get(before.declared().name()))) {
                     shelf.put(after);
                 }
@@ -123,10 +123,10 @@ final class Board {
     }
 
     /** The certificates of one configuration, by name. Written under the {@link Board} lock, read without it. */
-    static final class Shelf {
+    static final class CertificateSet {
         private volatile Map<String, Held> byName;
 
-        Shelf(Map<String, Held> byName) {
+        CertificateSet(Map<String, Held> byName) {
             this.byName = Map.copyOf(byName);
         }
 

@@ -33,11 +33,12 @@ public final class CertificateRegister implements CertificateDesk {
 
     private final NodeCertificates certificates;
     private final KeptCertificates kept;
-    private final Orders orders;
+    private final CertificateOrders orders;
     private final Executor blocking;
 
     /** @param blocking validates certificates, which takes milliseconds */
-    public CertificateRegister(NodeCertificates certificates, KeptCertificates kept, Orders orders, Executor blocking) {
+    public CertificateRegister(
+            NodeCertificates certificates, KeptCertificates kept, CertificateOrders orders, Executor blocking) {
         this.certificates = certificates;
         this.orders = orders;
         this.kept = kept;
@@ -109,7 +110,7 @@ public final class CertificateRegister implements CertificateDesk {
 
     @Override
     public CompletionStage<Outcome> upload(String name, String chain, String key, byte[] ocsp) {
-        if (!kept.isPossible()) {
+        if (!kept.isAvailable()) {
             return done(new Outcome.NoSecret(Sealing.HOW));
         }
         Optional<Certificate> other =
@@ -124,7 +125,7 @@ public final class CertificateRegister implements CertificateDesk {
 
     private CompletionStage<Outcome> keep(String name, String chain, String key, byte[] ocsp) {
         try {
-            return kept.keep(Origin.UPLOADED, name, chain, key, ocsp).handle((reach, failure) -> {
+            return kept.store(Origin.UPLOADED, name, chain, key, ocsp).handle((reach, failure) -> {
                 if (reach != null) {
                     LOG.info("certificate {}: uploaded", name);
                 }
@@ -148,7 +149,7 @@ public final class CertificateRegister implements CertificateDesk {
             return done(new Outcome.Unknown());
         }
         LOG.info("certificate {}: removed", name);
-        return kept.forget(Origin.UPLOADED, name).handle(CertificateRegister::outcome);
+        return kept.remove(Origin.UPLOADED, name).handle(CertificateRegister::outcome);
     }
 
     @Override
@@ -162,7 +163,7 @@ public final class CertificateRegister implements CertificateDesk {
                     + word(declared.get().source()) + ", not ordered"));
         }
         LOG.info("certificate {}: requested again", name);
-        return orders.anew(name).handle(CertificateRegister::outcome);
+        return orders.renew(name).handle(CertificateRegister::outcome);
     }
 
     private static CompletionStage<Outcome> done(Outcome outcome) {
@@ -199,11 +200,11 @@ public final class CertificateRegister implements CertificateDesk {
     }
 
     /** Reports and triggers ACME orders. Thread-safe, never blocks. */
-    public interface Orders {
+    public interface CertificateOrders {
         /** Empty for a certificate that does not use ACME. */
         Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held);
 
         /** Requests a new order. Completes when the request is replicated. */
-        CompletionStage<Reach> anew(String certificate);
+        CompletionStage<Reach> renew(String certificate);
     }
 }

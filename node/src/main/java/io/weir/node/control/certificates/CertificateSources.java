@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.FileSource.FileMark;
+import io.weir.node.control.certificates.FileSource.FileStamp;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
 import io.weir.node.state.Certificates.CertificateMaterial;
@@ -53,18 +53,18 @@ final class CertificateSources {
 
     private Held ofFiles(Certificate certificate, Certificate.Source.Pem pem, boolean decided)
             throws UnusableCertificate {
-        Map<Path, FileMark> marks = files.marks(pem);
+        Map<Path, FileStamp> marks = files.marks(pem);
         CertificateTexts texts = files.read(pem);
         Instant now = clock.instant();
         CertificateMaterial material =
-                decided ? texts.assemble(certificate.name(), now) : texts.judge(certificate.name(), now);
-        return new Held(certificate, Optional.of(material), now, marks, marks, texts.remark(material, now));
+                decided ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
+        return new Held(certificate, Optional.of(material), now, marks, marks, texts.warning(material, now));
     }
 
     private Held kept(Certificate certificate, Origin origin, boolean decided) throws UnusableCertificate {
         String name = certificate.name();
         boolean ordered = certificate.source() instanceof Certificate.Source.Acme;
-        if (ordered && !kept.isPossible()) {
+        if (ordered && !kept.isAvailable()) {
             throw new UnusableCertificate("ACME requires a cluster secret to encrypt its keys. " + Sealing.HOW);
         }
         if (!decided && certificate.source() instanceof Certificate.Source.Acme acme) {
@@ -90,8 +90,8 @@ final class CertificateSources {
         Instant now = clock.instant();
         CertificateTexts texts = stored.texts();
         CertificateMaterial material =
-                decided ? texts.assemble(certificate.name(), now) : texts.judge(certificate.name(), now);
-        return Held.kept(certificate, Optional.of(material), stored.since(), texts.remark(material, now));
+                decided ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
+        return Held.kept(certificate, Optional.of(material), stored.since(), texts.warning(material, now));
     }
 
     /** A node that just joined may not have received the certificate yet. */

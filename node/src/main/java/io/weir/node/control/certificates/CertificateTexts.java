@@ -37,7 +37,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
     }
 
     /** Assembles the certificate and checks that it can be served at {@code now}. */
-    CertificateMaterial judge(String name, Instant now) throws UnusableCertificate {
+    CertificateMaterial validate(String name, Instant now) throws UnusableCertificate {
         CertificateMaterial material = assemble(name, now);
         Optional<String> problem = CertificateRules.untimely(material.chain(), now);
         if (problem.isPresent()) {
@@ -46,7 +46,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
         return material;
     }
 
-    /** Assembles the certificate even if it has expired; see {@link #remark}. */
+    /** Assembles the certificate even if it has expired; see {@link #warning}. */
     CertificateMaterial assemble(String name, Instant now) throws UnusableCertificate {
         PemText certificates = PemText.read(chain.text(), chain.what());
         if (certificates.certificates().isEmpty()) {
@@ -77,7 +77,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
     }
 
     /** A warning about a usable certificate, or empty. */
-    String remark(CertificateMaterial assembled, Instant now) {
+    String warning(CertificateMaterial assembled, Instant now) {
         List<String> remarks = new ArrayList<>();
         CertificateRules.untimely(assembled.chain(), now).ifPresent(remarks::add);
         if (ocsp.content().length > 0 && assembled.ocsp().length == 0) {

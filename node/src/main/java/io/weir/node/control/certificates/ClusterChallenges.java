@@ -109,11 +109,11 @@ public final class ClusterChallenges implements Challenges {
     private CompletionStage<Reach> put(String key, byte[] answer) {
         String until = Long.toString(clock.instant().plus(MAX_DURATION).toEpochMilli());
         String sealed = Base64.getEncoder().encodeToString(sealing.seal(PURPOSE, key, answer));
-        return update(map -> map.put(self, key, until + ":" + sealed)).thenCompose(this::told);
+        return update(map -> map.put(self, key, until + ":" + sealed)).thenCompose(this::afterNotification);
     }
 
     /** Delays completion, because a node takes up to 100 ms to notify its subscribers. */
-    private CompletionStage<Reach> told(Reach reach) {
+    private CompletionStage<Reach> afterNotification(Reach reach) {
         CompletableFuture<Reach> told = new CompletableFuture<>();
         system.scheduler().scheduleOnce(TELLING, () -> told.complete(reach), system.executionContext());
         return told;

@@ -18,11 +18,11 @@ public final class ExpiryLog {
     }
 
     /** @param chainEnd see {@link Expiry#end}; a changed value means a new certificate */
-    public void look(Instant chainEnd, Instant now) {
-        look(chainEnd, Expiry.of(chainEnd, now), now);
+    public void check(Instant chainEnd, Instant now) {
+        check(chainEnd, Expiry.of(chainEnd, now), now);
     }
 
-    void look(Instant chainEnd, Expiry step, Instant now) {
+    void check(Instant chainEnd, Expiry step, Instant now) {
         if (step == logged && chainEnd.equals(end)) {
             return;
         }

@@ -51,12 +51,12 @@ final class FileSource {
     }
 
     /** The current file stamps. Environment variables never change and have none. */
-    Map<Path, FileMark> marks(Certificate.Source.Pem source) {
-        Map<Path, FileMark> marks = new LinkedHashMap<>();
+    Map<Path, FileStamp> marks(Certificate.Source.Pem source) {
+        Map<Path, FileStamp> marks = new LinkedHashMap<>();
         Stream.concat(Stream.of(source.chain(), source.key()), source.ocsp().stream())
                 .filter(ref -> ref.kind() == SecretRef.Kind.FILE)
                 .map(secrets::path)
-                .forEach(path -> marks.put(path, FileMark.of(path)));
+                .forEach(path -> marks.put(path, FileStamp.of(path)));
         return marks;
     }
 
@@ -66,16 +66,16 @@ final class FileSource {
      *
      * @param identity the inode; empty if the file does not exist
      */
-    record FileMark(String identity, long bytes, FileTime modified) {
-        private static final FileMark NOWHERE = new FileMark("", 0, FileTime.fromMillis(0));
+    record FileStamp(String identity, long bytes, FileTime modified) {
+        private static final FileStamp MISSING = new FileStamp("", 0, FileTime.fromMillis(0));
 
-        static FileMark of(Path path) {
+        static FileStamp of(Path path) {
             try {
                 BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-                return new FileMark(
+                return new FileStamp(
                         String.valueOf(attributes.fileKey()), attributes.size(), attributes.lastModifiedTime());
             } catch (IOException e) {
-                return NOWHERE;
+                return MISSING;
             }
         }
     }

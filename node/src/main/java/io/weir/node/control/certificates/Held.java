@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.FileSource.FileMark;
+import io.weir.node.control.certificates.FileSource.FileStamp;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -21,8 +21,8 @@ record Held(
         Certificate declared,
         Optional<CertificateMaterial> material,
         Instant since,
-        Map<Path, FileMark> marks,
-        Map<Path, FileMark> changing,
+        Map<Path, FileStamp> marks,
+        Map<Path, FileStamp> changing,
         String problem) {
     Held {
         marks = Map.copyOf(marks);
@@ -42,14 +42,14 @@ record Held(
     }
 
     /** Files are read only once two polls agree, because chain and key are not written atomically. */
-    Step step(Map<Path, FileMark> now) {
+    Step step(Map<Path, FileStamp> now) {
         if (now.equals(marks)) {
             return Step.REST;
         }
         return now.equals(changing) ? Step.READ : Step.WAIT;
     }
 
-    Held seen(Map<Path, FileMark> now) {
+    Held seen(Map<Path, FileStamp> now) {
         return new Held(declared, material, since, marks, now, problem);
     }
 
@@ -58,7 +58,7 @@ record Held(
     }
 
     /** Records a failed reload and keeps the last valid certificate. */
-    Held refused(Map<Path, FileMark> now, String reason) {
+    Held reloadFailed(Map<Path, FileStamp> now, String reason) {
         return new Held(declared, material, since, now, now, reason);
     }
 }

@@ -53,7 +53,7 @@ public final class KeptCertificates {
     }
 
     /** Whether this node has the cluster secret required to store certificates. */
-    public boolean isPossible() {
+    public boolean isAvailable() {
         return vault.isPossible();
     }
 
@@ -65,14 +65,14 @@ public final class KeptCertificates {
      * @param key PEM; may be the same text
      * @param ocsp DER; empty if none
      * @throws UnusableCertificate if it cannot be served; nothing is stored
-     * @throws IllegalStateException unless {@link #isPossible}
+     * @throws IllegalStateException unless {@link #isAvailable}
      */
-    public CompletionStage<Reach> keep(Origin origin, String name, String chain, String key, byte[] ocsp)
+    public CompletionStage<Reach> store(Origin origin, String name, String chain, String key, byte[] ocsp)
             throws UnusableCertificate {
         Instant now = clock.instant();
         StoredCertificate stored = new StoredCertificate(
                 chain.getBytes(StandardCharsets.UTF_8), key.getBytes(StandardCharsets.UTF_8), ocsp, now);
-        stored.texts().judge(name, now);
+        stored.texts().validate(name, now);
         byte[] bytes = stored.bytes();
         if (bytes.length > Vault.MAX_BYTES) {
             throw new UnusableCertificate("has more than " + Vault.MAX_BYTES + " bytes");
@@ -80,7 +80,7 @@ public final class KeptCertificates {
         return vault.put(origin.id(name), bytes);
     }
 
-    public CompletionStage<Reach> forget(Origin origin, String name) {
+    public CompletionStage<Reach> remove(Origin origin, String name) {
         return vault.remove(origin.id(name));
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.control.certificates.Board.Shelf;
+import io.weir.node.control.certificates.Board.CertificateSet;
 import io.weir.node.control.certificates.CertificateTexts.OcspResponse;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.secret.LocalSecrets;
@@ -31,21 +31,21 @@ import org.slf4j.LoggerFactory;
 /** This node's certificates, loaded when a revision is staged and reloaded when their sources change. */
 public final class NodeCertificates implements Certificates, AutoCloseable {
     /** A changed file is in use after at most two polls. */
-    static final Duration LOOK = Duration.ofMillis(400);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
     /** Every ten seconds. */
-    private static final int LOOKS_AT_TIME = 25;
+    private static final int POLLS_PER_EXPIRY_CHECK = 25;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
-    private final Board board = new Board();
+    private final Board active = new Board();
     private final CertificateSources sources;
     private final Challenges challenges;
     private final FileWatch files;
-    private final KeptWatch kept;
+    private final StoreWatch kept;
     private final ExpiryWatch expiry;
     private final InstantSource clock;
-    private int looks;
+    private int polls;
     /** Certificates of a revision that is live in the cluster but not yet on this node. */
     private volatile Map<String, Held> awaited = Map.of();
 
@@ -57,9 +57,9 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         this.sources = new CertificateSources(texts, keeping, clock);
         this.challenges = challenges;
         this.clock = clock;
-        this.files = new FileWatch(texts, board, clock);
-        this.kept = new KeptWatch(keeping, sources, board);
-        this.expiry = new ExpiryWatch(board, clock);
+        this.files = new FileWatch(texts, active, clock);
+        this.kept = new StoreWatch(keeping, sources, active);
+        this.expiry = new ExpiryWatch(active, clock);
         this.watching = Executors.newSingleThreadScheduledExecutor(NodeCertificates::thread);
     }
 
@@ -68,10 +68,11 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             LocalSecrets secrets, KeptCertificates keeping, Challenges challenges, InstantSource clock) {
         NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
         ScheduledExecutorService thread = certificates.watching;
-        thread.scheduleWithFixedDelay(certificates::look, LOOK.toMillis(), LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(
+                certificates::poll, POLL_INTERVAL.toMillis(), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         keeping.onChange((origin, name) -> {
             if (!thread.isShutdown()) {
-                thread.execute(certificates::look);
+                thread.execute(certificates::poll);
             }
         });
         return certificates;
@@ -83,11 +84,11 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         return thread;
     }
 
-    private void look() {
+    private void poll() {
         try {
-            files.look();
+            files.poll();
             kept.look();
-            if (looks++ % LOOKS_AT_TIME == 0) {
+            if (polls++ % POLLS_PER_EXPIRY_CHECK == 0) {
                 expiry.look();
             }
         } catch (RuntimeException e) {
@@ -128,18 +129,18 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         if (failure.isPresent()) {
             throw new StagingException(failure.get());
         }
-        Shelf shelf = new Shelf(loaded);
-        board.stage(shelf);
+        CertificateSet shelf = new CertificateSet(loaded);
+        active.stage(shelf);
         return new Staged() {
             @Override
             public void activate() {
-                board.activate(shelf);
+                active.activate(shelf);
                 awaited = Map.of();
             }
 
             @Override
             public void discard() {
-                board.discard(shelf);
+                active.discard(shelf);
             }
         };
     }
@@ -147,7 +148,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     /** Certificates of the cluster's live configuration, even if this node cannot apply it. */
     Collection<Held> live() {
         Map<String, Held> all = new LinkedHashMap<>(awaited);
-        for (Held used : board.live().all()) {
+        for (Held used : active.live().all()) {
             all.merge(
                     used.declared().name(),
                     used,
@@ -174,12 +175,12 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
     @Override
     public @Nullable CertificateMaterial current(String name) {
-        return board.current(name);
+        return active.current(name);
     }
 
     @Override
     public void onChange(Consumer<String> listener) {
-        board.onChange(listener);
+        active.onChange(listener);
     }
 
     @Override
@@ -198,21 +199,21 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     }
 
     /** Applies changes from the cluster store. Used by one thread. */
-    private static final class KeptWatch {
-        private static final Logger LOG = LoggerFactory.getLogger(KeptWatch.class);
+    private static final class StoreWatch {
+        private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
 
         private final KeptCertificates kept;
         private final CertificateSources sources;
         private final Board board;
 
-        KeptWatch(KeptCertificates kept, CertificateSources sources, Board board) {
+        StoreWatch(KeptCertificates kept, CertificateSources sources, Board board) {
             this.kept = kept;
             this.sources = sources;
             this.board = board;
         }
 
         void look() {
-            for (Shelf shelf : board.shelves()) {
+            for (CertificateSet shelf : board.sets()) {
                 for (Held held : shelf.all()) {
                     CertificateSources.origin(held.declared().source()).ifPresent(origin -> look(held, origin));
                 }
@@ -236,7 +237,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                 }
             } catch (UnusableCertificate e) {
                 if (!held.problem().equals(e.reason())) {
-                    board.replace(held, held.refused(held.marks(), e.reason()));
+                    board.replace(held, held.reloadFailed(held.marks(), e.reason()));
                     LOG.error(
                             "certificate {}: the new one cannot be used: {}; the last good one stays",
                             name,
@@ -267,7 +268,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                     String name = held.declared().name();
                     ExpiryLog log = logs.getOrDefault(name, new ExpiryLog(LOG, name));
                     Instant end = Expiry.end(material.chain());
-                    log.look(end, isRenewedInTime(held, material, now) ? Expiry.FINE : Expiry.of(end, now), now);
+                    log.check(end, isRenewedInTime(held, material, now) ? Expiry.FINE : Expiry.of(end, now), now);
                     next.put(name, log);
                     lookAtStaple(held, material, now);
                 });

@@ -117,7 +117,7 @@ public final class ClusterTls implements SSLEngineProvider {
 
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
-        expiry.look(Expiry.end(current().chain()), Instant.now());
+        expiry.check(Expiry.end(current().chain()), Instant.now());
     }
 
     @Override

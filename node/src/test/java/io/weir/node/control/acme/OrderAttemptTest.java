@@ -71,7 +71,7 @@ final class OrderAttemptTest {
 
     private TestCertificate keep() throws Exception {
         TestCertificate made = CA.leaf("shop.test").issue();
-        kept.keep(Origin.ACME, "shop", made.chainPem(), made.keyPem(), new byte[0]);
+        kept.store(Origin.ACME, "shop", made.chainPem(), made.keyPem(), new byte[0]);
         return made;
     }
 

@@ -35,7 +35,7 @@ final class CertificateTextsTest {
 
     private static CertificateMaterial judge(String chain, String key, String ocsp) throws UnusableCertificate {
         return new CertificateTexts(named("CHAIN", chain), named("KEY", key), named("OCSP", ocsp))
-                .judge("shop", Instant.now());
+                .validate("shop", Instant.now());
     }
 
     private static CertificateTexts.Named named(String what, String text) {
@@ -154,15 +154,15 @@ final class CertificateTextsTest {
                 named("CHAIN", OTHER.chainPem()),
                 named("KEY", OTHER.keyPem()),
                 new CertificateTexts.Named("OCSP", fresh));
-        CertificateMaterial stapled = texts.judge("other", Instant.now());
+        CertificateMaterial stapled = texts.validate("other", Instant.now());
         assertArrayEquals(fresh, stapled.ocsp());
-        assertEquals("", texts.remark(stapled, Instant.now()));
+        assertEquals("", texts.warning(stapled, Instant.now()));
 
         CertificateTexts late =
                 new CertificateTexts(texts.chain(), texts.key(), new CertificateTexts.Named("OCSP", old));
-        CertificateMaterial bare = late.judge("other", Instant.now());
+        CertificateMaterial bare = late.validate("other", Instant.now());
         assertEquals(0, bare.ocsp().length);
-        assertEquals("OCSP is too old to be stapled", late.remark(bare, Instant.now()));
+        assertEquals("OCSP is too old to be stapled", late.warning(bare, Instant.now()));
     }
 
     @Test
@@ -174,7 +174,7 @@ final class CertificateTextsTest {
                     named("KEY", GOOD.keyPem()),
                     new CertificateTexts.Named("OCSP", ocsp));
             UnusableCertificate refused =
-                    assertThrows(UnusableCertificate.class, () -> texts.judge("shop", Instant.now()));
+                    assertThrows(UnusableCertificate.class, () -> texts.validate("shop", Instant.now()));
             assertTrue(refused.reason().startsWith("OCSP is not a"), refused.reason());
         }
     }
@@ -193,7 +193,7 @@ final class CertificateTextsTest {
             }
             CertificateTexts.Named one = new CertificateTexts.Named("TEXT", damaged);
             try {
-                new CertificateTexts(one, one, named("", "")).judge("shop", Instant.now());
+                new CertificateTexts(one, one, named("", "")).validate("shop", Instant.now());
             } catch (UnusableCertificate e) {
                 assertFalse(e.reason().contains(secret), "seed " + seed);
             }
@@ -206,6 +206,6 @@ final class CertificateTextsTest {
         CertificateTexts texts =
                 new CertificateTexts(named("C", GOOD.chainPem()), named("K", GOOD.keyPem()), named("", ""));
         assertFalse(texts.toString().contains(secret));
-        assertFalse(texts.judge("shop", Instant.now()).toString().contains(secret));
+        assertFalse(texts.validate("shop", Instant.now()).toString().contains(secret));
     }
 }

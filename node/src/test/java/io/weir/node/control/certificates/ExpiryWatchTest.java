@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.Board.Shelf;
+import io.weir.node.control.certificates.Board.CertificateSet;
 import io.weir.node.control.certificates.NodeCertificates.ExpiryWatch;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.TestCa;
@@ -53,7 +53,7 @@ final class ExpiryWatchTest {
     }
 
     private void show(Certificate declared, CertificateMaterial material) {
-        Shelf shelf = new Shelf(Map.of("shop", Held.kept(declared, Optional.of(material), now, "")));
+        CertificateSet shelf = new CertificateSet(Map.of("shop", Held.kept(declared, Optional.of(material), now, "")));
         board.stage(shelf);
         board.activate(shelf);
     }

@@ -209,7 +209,7 @@ final class NodeCertificatesTest {
     }
 
     private void upload(String name, TestCertificate certificate) throws UnusableCertificate {
-        kept.keep(Origin.UPLOADED, name, certificate.chainPem(), certificate.keyPem(), new byte[0]);
+        kept.store(Origin.UPLOADED, name, certificate.chainPem(), certificate.keyPem(), new byte[0]);
     }
 
     @Test
@@ -250,7 +250,7 @@ final class NodeCertificatesTest {
         activate(ordered(""));
         assertNull(certificates.current("shop"));
         TestCertificate issued = CA.leaf("a.test").issue();
-        kept.keep(Origin.ACME, "shop", issued.chainPem(), issued.keyPem(), new byte[0]);
+        kept.store(Origin.ACME, "shop", issued.chainPem(), issued.keyPem(), new byte[0]);
         Await.until(() -> "it is there", () -> certificates.current("shop") != null);
         assertEquals(issued.leaf().getSerialNumber(), serial("shop"));
     }
