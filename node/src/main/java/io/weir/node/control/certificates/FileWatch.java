@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.Board.CertificateSet;
+import io.weir.node.control.certificates.ActiveCertificates.CertificateSet;
 import io.weir.node.control.certificates.FileSource.FileStamp;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.nio.file.Path;
@@ -21,11 +21,11 @@ final class FileWatch {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
 
     private final FileSource files;
-    private final Board active;
+    private final ActiveCertificates active;
     private final InstantSource clock;
     private final AtomicLong failures = new AtomicLong();
 
-    FileWatch(FileSource files, Board board, InstantSource clock) {
+    FileWatch(FileSource files, ActiveCertificates board, InstantSource clock) {
         this.files = files;
         this.active = board;
         this.clock = clock;
@@ -65,7 +65,7 @@ final class FileWatch {
             CertificateTexts texts = files.read(pem);
             Instant time = clock.instant();
             CertificateMaterial read = texts.validate(name, time);
-            boolean same = Board.isSame(Optional.of(read), held.material());
+            boolean same = ActiveCertificates.isSame(Optional.of(read), held.material());
             Optional<CertificateMaterial> material = same ? held.material() : Optional.of(read);
             Instant since = same ? held.since() : time;
             active.replace(held, new Held(held.declared(), material, since, now, now, texts.warning(read, time)));

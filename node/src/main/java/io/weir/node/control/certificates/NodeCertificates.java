@@ -2,7 +2,7 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.control.certificates.Board.CertificateSet;
+import io.weir.node.control.certificates.ActiveCertificates.CertificateSet;
 import io.weir.node.control.certificates.CertificateTexts.OcspResponse;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.secret.LocalSecrets;
@@ -38,7 +38,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
 
-    private final Board active = new Board();
+    private final ActiveCertificates active = new ActiveCertificates();
     private final CertificateSources sources;
     private final Challenges challenges;
     private final FileWatch files;
@@ -204,9 +204,9 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
         private final KeptCertificates kept;
         private final CertificateSources sources;
-        private final Board board;
+        private final ActiveCertificates board;
 
-        StoreWatch(KeptCertificates kept, CertificateSources sources, Board board) {
+        StoreWatch(KeptCertificates kept, CertificateSources sources, ActiveCertificates board) {
             this.kept = kept;
             this.sources = sources;
             this.board = board;
@@ -251,11 +251,11 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     static final class ExpiryWatch {
         private static final Logger LOG = LoggerFactory.getLogger(ExpiryWatch.class);
 
-        private final Board board;
+        private final ActiveCertificates board;
         private final InstantSource clock;
         private Map<String, ExpiryLog> logs = new HashMap<>();
 
-        ExpiryWatch(Board board, InstantSource clock) {
+        ExpiryWatch(ActiveCertificates board, InstantSource clock) {
             this.board = board;
             this.clock = clock;
         }

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.Board.CertificateSet;
+import io.weir.node.control.certificates.ActiveCertificates.CertificateSet;
 import io.weir.node.control.certificates.NodeCertificates.ExpiryWatch;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.TestCa;
@@ -33,7 +33,7 @@ final class ExpiryWatchTest {
     private final Instant start = Instant.now();
     private final Logger log = (Logger) LoggerFactory.getLogger(ExpiryWatch.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final Board board = new Board();
+    private final ActiveCertificates board = new ActiveCertificates();
     private Instant now = start;
     private final ExpiryWatch watch = new ExpiryWatch(board, () -> now);
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The live and staged certificates. Staged ones are visible only under names that the live configuration lacks, so
  * staging can find them without affecting live traffic. Reads and listener calls take no lock.
  */
-final class Board {
+final class ActiveCertificates {
     private final CopyOnWriteArrayList<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
     private volatile CertificateSet live = new CertificateSet(Map.of());
     private volatile List<CertificateSet> staged = List.of();
@@ -122,7 +122,7 @@ final class Board {
         changed.forEach(name -> listeners.forEach(listener -> listener.accept(name)));
     }
 
-    /** The certificates of one configuration, by name. Written under the {@link Board} lock, read without it. */
+    /** The certificates of one configuration, by name. Written under the {@link ActiveCertificates} lock, read without it. */
     static final class CertificateSet {
         private volatile Map<String, Held> byName;
 
