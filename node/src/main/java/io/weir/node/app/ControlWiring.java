@@ -15,7 +15,7 @@ import io.weir.node.control.acme.AcmeOrders;
 import io.weir.node.control.audit.ClusterAudit;
 import io.weir.node.control.cache.ClusterPeers;
 import io.weir.node.control.cache.ClusterPurges;
-import io.weir.node.control.certificates.CertificateRegister;
+import io.weir.node.control.certificates.CertificateManager;
 import io.weir.node.control.config.ConfigControl;
 import io.weir.node.control.health.ClusterHealth;
 import io.weir.node.control.limit.ClusterLimits;
@@ -175,7 +175,7 @@ final class ControlWiring {
                         InstantSource.system()),
                 () -> snapshots.current().document());
         telemetry.watch(orders);
-        CertificateRegister certificates = new CertificateRegister(
+        CertificateManager certificates = new CertificateManager(
                 keys.certificates(), keys.kept(), orders, system.dispatchers().lookup(DispatcherSelector.blocking()));
         NodeInfo facts = new NodeInfo(
                 settings.name(),

@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.CertificateRegister.CertificateOrders;
+import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
 import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;

@@ -4,7 +4,7 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.OrderScheduler.OrderPorts;
-import io.weir.node.control.certificates.CertificateRegister.CertificateOrders;
+import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
 import io.weir.node.control.certificates.Challenges;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.secret.Vault;

@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.control.certificates.CertificateRegister;
+import io.weir.node.control.certificates.CertificateManager;
 import io.weir.node.control.certificates.ClusterChallenges;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.certificates.NodeCertificates;
@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 record Member(
         NodeCertificates certificates,
         AcmeOrders orders,
-        CertificateRegister register,
+        CertificateManager register,
         LocalSecrets secrets,
         AtomicReference<GatewayConfig> live)
         implements AutoCloseable {
@@ -43,11 +43,7 @@ record Member(
         AcmeOrders orders = AcmeOrders.start(
                 system, new AcmeOrders.Ports(vault, kept, challenges, certificates, secrets, clock), live::get);
         return new Member(
-                certificates,
-                orders,
-                new CertificateRegister(certificates, kept, orders, Runnable::run),
-                secrets,
-                live);
+                certificates, orders, new CertificateManager(certificates, kept, orders, Runnable::run), secrets, live);
     }
 
     /** Loads the document's certificates, as a node does that stages it; what is due is ordered from {@link #begin} on. */

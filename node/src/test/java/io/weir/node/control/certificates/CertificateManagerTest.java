@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is uploaded on one node is in use on all, also on those that come later; nothing of it can be read on a disk. */
-final class CertificateRegisterTest {
+final class CertificateManagerTest {
     private static final TestCa CA = TestCa.root("Test Root");
     private static final byte[] NO_OCSP = new byte[0];
 
@@ -45,7 +45,7 @@ final class CertificateRegisterTest {
             NodeCertificates certificates =
                     NodeCertificates.start(new LocalSecrets(folder, Map.of()), kept, new NoChallenges(), clock);
             system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
-            return new Node(certificates, new CertificateRegister(certificates, kept, new NoOrders(), Runnable::run));
+            return new Node(certificates, new CertificateManager(certificates, kept, new NoOrders(), Runnable::run));
         }
 
         Outcome upload(String name, TestCertificate made) {

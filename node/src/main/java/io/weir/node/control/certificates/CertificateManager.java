@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements the admin API's certificate operations. */
-public final class CertificateRegister implements CertificateDesk {
-    private static final Logger LOG = LoggerFactory.getLogger(CertificateRegister.class);
+public final class CertificateManager implements CertificateDesk {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateManager.class);
 
     private final NodeCertificates certificates;
     private final KeptCertificates kept;
@@ -37,7 +37,7 @@ public final class CertificateRegister implements CertificateDesk {
     private final Executor blocking;
 
     /** @param blocking validates certificates, which takes milliseconds */
-    public CertificateRegister(
+    public CertificateManager(
             NodeCertificates certificates, KeptCertificates kept, CertificateOrders orders, Executor blocking) {
         this.certificates = certificates;
         this.orders = orders;
@@ -149,7 +149,7 @@ public final class CertificateRegister implements CertificateDesk {
             return done(new Outcome.Unknown());
         }
         LOG.info("certificate {}: removed", name);
-        return kept.remove(Origin.UPLOADED, name).handle(CertificateRegister::outcome);
+        return kept.remove(Origin.UPLOADED, name).handle(CertificateManager::outcome);
     }
 
     @Override
@@ -163,7 +163,7 @@ public final class CertificateRegister implements CertificateDesk {
                     + word(declared.get().source()) + ", not ordered"));
         }
         LOG.info("certificate {}: requested again", name);
-        return orders.renew(name).handle(CertificateRegister::outcome);
+        return orders.renew(name).handle(CertificateManager::outcome);
     }
 
     private static CompletionStage<Outcome> done(Outcome outcome) {
