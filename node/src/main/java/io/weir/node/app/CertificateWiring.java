@@ -1,7 +1,7 @@
 package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.node.control.certificates.Challenges;
+import io.weir.node.control.certificates.AcmeChallenges;
 import io.weir.node.control.certificates.ClusterChallenges;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.certificates.NodeCertificates;
@@ -31,7 +31,7 @@ record CertificateWiring(
         Sealing sealing,
         Vault vault,
         KeptCertificates kept,
-        Challenges challenges,
+        AcmeChallenges challenges,
         NodeCertificates certificates,
         TicketKeys tickets) {
     /** Call once the node is a member. */
@@ -40,7 +40,7 @@ record CertificateWiring(
         LocalSecrets secrets = new LocalSecrets(documentFolder(settings), System.getenv());
         Vault vault = ClusterVault.start(system, sealing);
         KeptCertificates kept = new KeptCertificates(vault, clock);
-        Challenges challenges = ClusterChallenges.start(system, sealing, clock);
+        AcmeChallenges challenges = ClusterChallenges.start(system, sealing, clock);
         NodeCertificates certificates = NodeCertificates.start(secrets, kept, challenges, clock);
         system.getWhenTerminated().whenComplete((done, error) -> certificates.close());
         TicketKeys tickets = ClusterTicketKeys.start(system, sealing, clock);

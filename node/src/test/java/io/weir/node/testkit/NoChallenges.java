@@ -1,6 +1,6 @@
 package io.weir.node.testkit;
 
-import io.weir.node.control.certificates.Challenges;
+import io.weir.node.control.certificates.AcmeChallenges;
 import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.concurrent.CompletableFuture;
@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** No challenge is ever open. */
-public final class NoChallenges implements Challenges {
+public final class NoChallenges implements AcmeChallenges {
     private static CompletionStage<Reach> done() {
         return CompletableFuture.completedFuture(Reach.EVERY_NODE);
     }

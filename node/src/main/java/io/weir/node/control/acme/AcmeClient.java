@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.Certificate.AcmeKey;
 import io.weir.config.model.Certificate.Source.Acme;
-import io.weir.node.control.certificates.Challenges;
+import io.weir.node.control.certificates.AcmeChallenges;
 import io.weir.node.decide.certificate.CertificateNames;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
@@ -44,11 +44,11 @@ final class AcmeClient {
     private static final Set<Status> COMPLETE = EnumSet.of(Status.VALID, Status.INVALID);
 
     private final AcmeAccounts accounts;
-    private final Challenges challenges;
+    private final AcmeChallenges challenges;
     private final Secrets secrets;
     private final Timeouts bounds;
 
-    AcmeClient(AcmeAccounts accounts, Challenges challenges, Secrets secrets, Timeouts bounds) {
+    AcmeClient(AcmeAccounts accounts, AcmeChallenges challenges, Secrets secrets, Timeouts bounds) {
         this.accounts = accounts;
         this.challenges = challenges;
         this.secrets = secrets;
@@ -221,7 +221,7 @@ final class AcmeClient {
     private record PublishedChallenge(Challenge challenge, Runnable closing) implements AutoCloseable {
         /** @throws OrderFailure when the server does not offer this kind */
         static PublishedChallenge open(
-                io.weir.config.model.Certificate.Challenge kind, Authorization authorization, Challenges challenges)
+                io.weir.config.model.Certificate.Challenge kind, Authorization authorization, AcmeChallenges challenges)
                 throws OrderFailure, InterruptedException {
             return switch (kind) {
                 case HTTP_01 -> {
@@ -246,7 +246,7 @@ final class AcmeClient {
                     + authorization.getIdentifier().getValue());
         }
 
-        private static PublishedChallenge overTls(TlsAlpn01Challenge tls, Identifier host, Challenges challenges)
+        private static PublishedChallenge overTls(TlsAlpn01Challenge tls, Identifier host, AcmeChallenges challenges)
                 throws OrderFailure, InterruptedException {
             try {
                 KeyPair keys = AcmeKeys.of(AcmeKey.RSA); // acme4j signs this certificate with nothing else

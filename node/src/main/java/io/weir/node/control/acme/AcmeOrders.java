@@ -4,8 +4,8 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.OrderScheduler.OrderPorts;
+import io.weir.node.control.certificates.AcmeChallenges;
 import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
-import io.weir.node.control.certificates.Challenges;
 import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.shared.ReplicatedValue.Reach;
@@ -58,7 +58,7 @@ public final class AcmeOrders implements CertificateOrders, OrderCounters {
     public record Ports(
             Vault vault,
             KeptCertificates kept,
-            Challenges challenges,
+            AcmeChallenges challenges,
             Certificates certificates,
             Secrets secrets,
             InstantSource clock) {}

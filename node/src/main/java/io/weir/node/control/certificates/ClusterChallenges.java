@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps pending challenges in one non-durable distributed data entry. */
-public final class ClusterChallenges implements Challenges {
+public final class ClusterChallenges implements AcmeChallenges {
     private static final Duration MAX_DURATION = Duration.ofHours(1);
     private static final Duration TELLING = Duration.ofMillis(300);
     private static final int MAX = 60;

@@ -40,7 +40,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
     private final ActiveCertificates active = new ActiveCertificates();
     private final CertificateSources sources;
-    private final Challenges challenges;
+    private final AcmeChallenges challenges;
     private final FileWatch files;
     private final StoreWatch kept;
     private final ExpiryWatch expiry;
@@ -52,7 +52,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final ScheduledExecutorService watching;
 
     private NodeCertificates(
-            LocalSecrets secrets, KeptCertificates keeping, Challenges challenges, InstantSource clock) {
+            LocalSecrets secrets, KeptCertificates keeping, AcmeChallenges challenges, InstantSource clock) {
         FileSource texts = new FileSource(secrets);
         this.sources = new CertificateSources(texts, keeping, clock);
         this.challenges = challenges;
@@ -65,7 +65,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
     /** Watches files and the cluster store until closed. */
     public static NodeCertificates start(
-            LocalSecrets secrets, KeptCertificates keeping, Challenges challenges, InstantSource clock) {
+            LocalSecrets secrets, KeptCertificates keeping, AcmeChallenges challenges, InstantSource clock) {
         NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
         ScheduledExecutorService thread = certificates.watching;
         thread.scheduleWithFixedDelay(

@@ -29,8 +29,8 @@ final class ClusterChallengesTest {
     void everyNodeAnswersWhatOneHasOpenedUntilItIsClosedOrTooOld() {
         InstantSource clock = () -> Instant.now().plus(ahead);
         try (InProcessCluster cluster = InProcessCluster.of(2, folder)) {
-            Challenges a = ClusterChallenges.start(cluster.system(0), Secret.of(1), clock);
-            Challenges b = ClusterChallenges.start(cluster.system(1), Secret.of(1), clock);
+            AcmeChallenges a = ClusterChallenges.start(cluster.system(0), Secret.of(1), clock);
+            AcmeChallenges b = ClusterChallenges.start(cluster.system(1), Secret.of(1), clock);
             assertNull(b.http("token"));
             assertEquals(
                     Reach.EVERY_NODE,
@@ -57,7 +57,7 @@ final class ClusterChallengesTest {
             ahead = Duration.ofMinutes(61);
             assertNull(a.tls("shop.test"));
 
-            Challenges without = ClusterChallenges.start(cluster.system(1), Sealing.IMPOSSIBLE, clock);
+            AcmeChallenges without = ClusterChallenges.start(cluster.system(1), Sealing.IMPOSSIBLE, clock);
             assertThrows(IllegalStateException.class, () -> without.openHttp("x", "y"));
             assertNull(without.tls("shop.test"));
         }

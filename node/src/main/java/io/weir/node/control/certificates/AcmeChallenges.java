@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Pending ACME challenges, served by every node because the CA may reach any of them. A challenge expires after an hour
  * unless closed. Thread-safe, never blocks; reads take no lock.
  */
-public interface Challenges {
+public interface AcmeChallenges {
     /**
      * RFC 8555 §8.3. Completes when the nodes serve the key authorization at {@code /.well-known/acme-challenge/TOKEN};
      * only then may validation be requested. Try it even if the result is short of {@link Reach#EVERY_NODE}.
