@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.FileSource.FileStamp;
+import io.weir.node.control.certificates.CertificateFiles.FileStamp;
 import io.weir.node.control.certificates.KeptCertificates.Origin;
 import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
 import io.weir.node.state.Certificates.CertificateMaterial;
@@ -22,11 +22,11 @@ final class CertificateSources {
     private static final long BOUND_SECONDS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(CertificateSources.class);
 
-    private final FileSource files;
+    private final CertificateFiles files;
     private final KeptCertificates kept;
     private final InstantSource clock;
 
-    CertificateSources(FileSource files, KeptCertificates kept, InstantSource clock) {
+    CertificateSources(CertificateFiles files, KeptCertificates kept, InstantSource clock) {
         this.files = files;
         this.kept = kept;
         this.clock = clock;

@@ -2,7 +2,7 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.node.control.certificates.ActiveCertificates.CertificateSet;
-import io.weir.node.control.certificates.FileSource.FileStamp;
+import io.weir.node.control.certificates.CertificateFiles.FileStamp;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
 final class FileWatch {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
 
-    private final FileSource files;
+    private final CertificateFiles files;
     private final ActiveCertificates active;
     private final InstantSource clock;
     private final AtomicLong failures = new AtomicLong();
 
-    FileWatch(FileSource files, ActiveCertificates board, InstantSource clock) {
+    FileWatch(CertificateFiles files, ActiveCertificates board, InstantSource clock) {
         this.files = files;
         this.active = board;
         this.clock = clock;

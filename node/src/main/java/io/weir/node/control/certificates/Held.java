@@ -1,7 +1,7 @@
 package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
-import io.weir.node.control.certificates.FileSource.FileStamp;
+import io.weir.node.control.certificates.CertificateFiles.FileStamp;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.nio.file.Path;
 import java.time.Instant;

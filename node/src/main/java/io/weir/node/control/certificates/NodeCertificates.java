@@ -53,7 +53,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
     private NodeCertificates(
             LocalSecrets secrets, KeptCertificates keeping, AcmeChallenges challenges, InstantSource clock) {
-        FileSource texts = new FileSource(secrets);
+        CertificateFiles texts = new CertificateFiles(secrets);
         this.sources = new CertificateSources(texts, keeping, clock);
         this.challenges = challenges;
         this.clock = clock;

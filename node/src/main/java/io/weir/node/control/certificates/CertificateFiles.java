@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads certificates from local secrets and detects changes to their files. Blocks. */
-final class FileSource {
+final class CertificateFiles {
     private final LocalSecrets secrets;
 
-    FileSource(LocalSecrets secrets) {
+    CertificateFiles(LocalSecrets secrets) {
         this.secrets = secrets;
     }
 
