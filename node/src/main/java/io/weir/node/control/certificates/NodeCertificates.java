@@ -41,7 +41,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final ActiveCertificates active = new ActiveCertificates();
     private final CertificateSources sources;
     private final AcmeChallenges challenges;
-    private final FileWatch files;
+    private final CertificateFileWatcher files;
     private final StoreWatch kept;
     private final ExpiryWatch expiry;
     private final InstantSource clock;
@@ -57,7 +57,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         this.sources = new CertificateSources(texts, keeping, clock);
         this.challenges = challenges;
         this.clock = clock;
-        this.files = new FileWatch(texts, active, clock);
+        this.files = new CertificateFileWatcher(texts, active, clock);
         this.kept = new StoreWatch(keeping, sources, active);
         this.expiry = new ExpiryWatch(active, clock);
         this.watching = Executors.newSingleThreadScheduledExecutor(NodeCertificates::thread);

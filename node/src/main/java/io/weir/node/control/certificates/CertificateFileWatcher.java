@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
  * Reloads changed files. Polling costs microseconds per file and, unlike kernel notifications, works with symlinks,
  * swapped directories and network file systems. Used by one thread.
  */
-final class FileWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
+final class CertificateFileWatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateFileWatcher.class);
 
     private final CertificateFiles files;
     private final ActiveCertificates active;
     private final InstantSource clock;
     private final AtomicLong failures = new AtomicLong();
 
-    FileWatch(CertificateFiles files, ActiveCertificates board, InstantSource clock) {
+    CertificateFileWatcher(CertificateFiles files, ActiveCertificates board, InstantSource clock) {
         this.files = files;
         this.active = board;
         this.clock = clock;
