@@ -26,7 +26,7 @@ final class ActiveCertificates {
 
     @Nullable
     CertificateMaterial current(String name) {
-        Held held = live.get(name);
+        LoadedCertificate held = live.get(name);
         for (int i = 0; held == null && i < staged.size(); i++) {
             held = staged.get(i).get(name);
         }
@@ -68,8 +68,8 @@ final class ActiveCertificates {
         Set<String> names = new TreeSet<>(shelf.byName().keySet());
         names.addAll(live.byName().keySet());
         changing(names, () -> {
-            for (Held fresh : shelf.all()) {
-                Held old = live.get(fresh.declared().name());
+            for (LoadedCertificate fresh : shelf.all()) {
+                LoadedCertificate old = live.get(fresh.declared().name());
                 if (old != null && isUpToDate(old, fresh)) {
                     shelf.put(old);
                 }
@@ -80,7 +80,7 @@ final class ActiveCertificates {
     }
 
     /** Whether the live certificate is identical to the candidate or was read after it. */
-    private static boolean isUpToDate(Held old, Held fresh) {
+    private static boolean isUpToDate(LoadedCertificate old, LoadedCertificate fresh) {
         return old.declared().equals(fresh.declared())
                 && (isSame(old.material(), fresh.material()) || old.since().isAfter(fresh.since()));
     }
@@ -96,7 +96,7 @@ final class ActiveCertificates {
     }
 
     /** Replaces {@code before} with {@code after}, unless it has been removed. */
-    void replace(Held before, Held after) {
+    void replace(LoadedCertificate before, LoadedCertificate after) {
         changing(Set.of(before.declared().name()), () -> {
             for (CertificateSet shelf : sets()) {
                 if (before.equals(shelf.get(before.declared().name()))) {
@@ -124,27 +124,27 @@ final class ActiveCertificates {
 
     /** The certificates of one configuration, by name. Written under the {@link ActiveCertificates} lock, read without it. */
     static final class CertificateSet {
-        private volatile Map<String, Held> byName;
+        private volatile Map<String, LoadedCertificate> byName;
 
-        CertificateSet(Map<String, Held> byName) {
+        CertificateSet(Map<String, LoadedCertificate> byName) {
             this.byName = Map.copyOf(byName);
         }
 
         @Nullable
-        Held get(String name) {
+        LoadedCertificate get(String name) {
             return byName.get(name);
         }
 
-        Collection<Held> all() {
+        Collection<LoadedCertificate> all() {
             return byName.values();
         }
 
-        Map<String, Held> byName() {
+        Map<String, LoadedCertificate> byName() {
             return byName;
         }
 
-        void put(Held held) {
-            Map<String, Held> next = new LinkedHashMap<>(byName);
+        void put(LoadedCertificate held) {
+            Map<String, LoadedCertificate> next = new LinkedHashMap<>(byName);
             next.put(held.declared().name(), held);
             byName = Map.copyOf(next);
         }

@@ -38,7 +38,7 @@ final class CertificateFileWatcher {
 
     void poll() {
         for (CertificateSet shelf : active.sets()) {
-            for (Held held : shelf.all()) {
+            for (LoadedCertificate held : shelf.all()) {
                 if (held.declared().source() instanceof Certificate.Source.Pem pem) {
                     poll(held, pem);
                 }
@@ -46,7 +46,7 @@ final class CertificateFileWatcher {
         }
     }
 
-    private void poll(Held held, Certificate.Source.Pem pem) {
+    private void poll(LoadedCertificate held, Certificate.Source.Pem pem) {
         Map<Path, FileStamp> now = files.marks(pem);
         switch (held.step(now)) {
             case WAIT -> active.replace(held, held.seen(now));
@@ -59,7 +59,7 @@ final class CertificateFileWatcher {
         }
     }
 
-    private void read(Held held, Certificate.Source.Pem pem, Map<Path, FileStamp> now) {
+    private void read(LoadedCertificate held, Certificate.Source.Pem pem, Map<Path, FileStamp> now) {
         String name = held.declared().name();
         try {
             CertificateTexts texts = files.read(pem);
@@ -68,7 +68,8 @@ final class CertificateFileWatcher {
             boolean same = ActiveCertificates.isSame(Optional.of(read), held.material());
             Optional<CertificateMaterial> material = same ? held.material() : Optional.of(read);
             Instant since = same ? held.since() : time;
-            active.replace(held, new Held(held.declared(), material, since, now, now, texts.warning(read, time)));
+            active.replace(
+                    held, new LoadedCertificate(held.declared(), material, since, now, now, texts.warning(read, time)));
             if (!same) {
                 LOG.info("certificate {}: its files have changed and are in use", name);
             }

@@ -62,7 +62,7 @@ public final class CertificateManager implements CertificateDesk {
         return list().stream().filter(status -> status.name().equals(name)).findFirst();
     }
 
-    private Status status(Held held) {
+    private Status status(LoadedCertificate held) {
         Optional<CertificateMaterial> material = held.material();
         return new Status(
                 held.declared().name(),
@@ -103,7 +103,7 @@ public final class CertificateManager implements CertificateDesk {
 
     private Optional<Certificate> declared(String name) {
         return certificates.live().stream()
-                .map(Held::declared)
+                .map(LoadedCertificate::declared)
                 .filter(one -> one.name().equals(name))
                 .findFirst();
     }

@@ -41,8 +41,8 @@ final class CertificateSources {
     }
 
     /** @param decided also accept a certificate that is expired or not yet valid */
-    Held load(Certificate certificate, boolean decided) throws UnusableCertificate {
-        Held held = certificate.source() instanceof Certificate.Source.Pem pem
+    LoadedCertificate load(Certificate certificate, boolean decided) throws UnusableCertificate {
+        LoadedCertificate held = certificate.source() instanceof Certificate.Source.Pem pem
                 ? ofFiles(certificate, pem, decided)
                 : kept(certificate, origin(certificate.source()).orElseThrow(), decided);
         if (!held.problem().isEmpty()) {
@@ -51,17 +51,18 @@ final class CertificateSources {
         return held;
     }
 
-    private Held ofFiles(Certificate certificate, Certificate.Source.Pem pem, boolean decided)
+    private LoadedCertificate ofFiles(Certificate certificate, Certificate.Source.Pem pem, boolean decided)
             throws UnusableCertificate {
         Map<Path, FileStamp> marks = files.marks(pem);
         CertificateTexts texts = files.read(pem);
         Instant now = clock.instant();
         CertificateMaterial material =
                 decided ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
-        return new Held(certificate, Optional.of(material), now, marks, marks, texts.warning(material, now));
+        return new LoadedCertificate(
+                certificate, Optional.of(material), now, marks, marks, texts.warning(material, now));
     }
 
-    private Held kept(Certificate certificate, Origin origin, boolean decided) throws UnusableCertificate {
+    private LoadedCertificate kept(Certificate certificate, Origin origin, boolean decided) throws UnusableCertificate {
         String name = certificate.name();
         boolean ordered = certificate.source() instanceof Certificate.Source.Acme;
         if (ordered && !kept.isAvailable()) {
@@ -82,16 +83,17 @@ final class CertificateSources {
         if (!ordered) {
             throw new UnusableCertificate("it was not uploaded (PUT /v1/certificates/" + name + " first)");
         }
-        return Held.kept(certificate, Optional.empty(), Instant.EPOCH, "");
+        return LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, "");
     }
 
     /** Uses local state only. */
-    Held kept(Certificate certificate, StoredCertificate stored, boolean decided) throws UnusableCertificate {
+    LoadedCertificate kept(Certificate certificate, StoredCertificate stored, boolean decided)
+            throws UnusableCertificate {
         Instant now = clock.instant();
         CertificateTexts texts = stored.texts();
         CertificateMaterial material =
                 decided ? texts.assemble(certificate.name(), now) : texts.validate(certificate.name(), now);
-        return Held.kept(certificate, Optional.of(material), stored.since(), texts.warning(material, now));
+        return LoadedCertificate.kept(certificate, Optional.of(material), stored.since(), texts.warning(material, now));
     }
 
     /** A node that just joined may not have received the certificate yet. */

@@ -47,7 +47,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final InstantSource clock;
     private int polls;
     /** Certificates of a revision that is live in the cluster but not yet on this node. */
-    private volatile Map<String, Held> awaited = Map.of();
+    private volatile Map<String, LoadedCertificate> awaited = Map.of();
 
     private final ScheduledExecutorService watching;
 
@@ -112,14 +112,14 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
      * @throws StagingException naming the first unusable certificate and the cause
      */
     public Staged stage(GatewayConfig document, boolean decided) {
-        Map<String, Held> loaded = new LinkedHashMap<>();
+        Map<String, LoadedCertificate> loaded = new LinkedHashMap<>();
         Optional<String> failure = Optional.empty();
         for (Certificate certificate : document.certificates()) {
             String name = certificate.name();
             try {
                 loaded.put(name, sources.load(certificate, decided));
             } catch (UnusableCertificate e) {
-                loaded.put(name, Held.kept(certificate, Optional.empty(), Instant.EPOCH, e.reason()));
+                loaded.put(name, LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, e.reason()));
                 failure = failure.or(() -> Optional.of("certificate " + name + ": " + e.reason()));
             }
         }
@@ -146,9 +146,9 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     }
 
     /** Certificates of the cluster's live configuration, even if this node cannot apply it. */
-    Collection<Held> live() {
-        Map<String, Held> all = new LinkedHashMap<>(awaited);
-        for (Held used : active.live().all()) {
+    Collection<LoadedCertificate> live() {
+        Map<String, LoadedCertificate> all = new LinkedHashMap<>(awaited);
+        for (LoadedCertificate used : active.live().all()) {
             all.merge(
                     used.declared().name(),
                     used,
@@ -160,7 +160,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     /** Days until each live certificate's chain expires, by name; negative once expired. */
     public Map<String, Double> daysLeft() {
         Map<String, Double> days = new LinkedHashMap<>();
-        for (Held held : live()) {
+        for (LoadedCertificate held : live()) {
             held.material()
                     .ifPresent(material ->
                             days.put(material.name(), Expiry.daysLeft(Expiry.end(material.chain()), clock.instant())));
@@ -214,13 +214,13 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
         void look() {
             for (CertificateSet shelf : board.sets()) {
-                for (Held held : shelf.all()) {
+                for (LoadedCertificate held : shelf.all()) {
                     CertificateSources.origin(held.declared().source()).ifPresent(origin -> look(held, origin));
                 }
             }
         }
 
-        private void look(Held held, Origin origin) {
+        private void look(LoadedCertificate held, Origin origin) {
             String name = held.declared().name();
             try {
                 if (kept.isUnreadable(origin, name)) {
@@ -263,7 +263,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         void look() {
             Instant now = clock.instant();
             Map<String, ExpiryLog> next = new HashMap<>();
-            for (Held held : board.live().all()) {
+            for (LoadedCertificate held : board.live().all()) {
                 held.material().ifPresent(material -> {
                     String name = held.declared().name();
                     ExpiryLog log = logs.getOrDefault(name, new ExpiryLog(LOG, name));
@@ -277,12 +277,12 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         }
 
         /** Automatically renewed certificates approach expiry without needing operator action. */
-        private static boolean isRenewedInTime(Held held, CertificateMaterial material, Instant now) {
+        private static boolean isRenewedInTime(LoadedCertificate held, CertificateMaterial material, Instant now) {
             return held.declared().source() instanceof Certificate.Source.Acme
                     && now.isBefore(Validity.of(material.chain()).overdue());
         }
 
-        private void lookAtStaple(Held held, CertificateMaterial material, Instant now) {
+        private void lookAtStaple(LoadedCertificate held, CertificateMaterial material, Instant now) {
             if (material.ocsp().length == 0) {
                 return;
             }
@@ -295,7 +295,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                             new CertificateMaterial(material.name(), material.chain(), material.key(), new byte[0]);
                     board.replace(
                             held,
-                            new Held(
+                            new LoadedCertificate(
                                     held.declared(),
                                     Optional.of(bare),
                                     held.since(),

@@ -53,7 +53,8 @@ final class ExpiryWatchTest {
     }
 
     private void show(Certificate declared, CertificateMaterial material) {
-        CertificateSet shelf = new CertificateSet(Map.of("shop", Held.kept(declared, Optional.of(material), now, "")));
+        CertificateSet shelf =
+                new CertificateSet(Map.of("shop", LoadedCertificate.kept(declared, Optional.of(material), now, "")));
         board.stage(shelf);
         board.activate(shelf);
     }

@@ -17,21 +17,22 @@ import java.util.Optional;
  * @param changing the latest stamps; equal to {@code marks} if unchanged
  * @param problem why the newest texts are not used, or a warning; empty if none
  */
-record Held(
+record LoadedCertificate(
         Certificate declared,
         Optional<CertificateMaterial> material,
         Instant since,
         Map<Path, FileStamp> marks,
         Map<Path, FileStamp> changing,
         String problem) {
-    Held {
+    LoadedCertificate {
         marks = Map.copyOf(marks);
         changing = Map.copyOf(changing);
     }
 
     /** For a certificate that is not file-based. */
-    static Held kept(Certificate declared, Optional<CertificateMaterial> material, Instant since, String problem) {
-        return new Held(declared, material, since, Map.of(), Map.of(), problem);
+    static LoadedCertificate kept(
+            Certificate declared, Optional<CertificateMaterial> material, Instant since, String problem) {
+        return new LoadedCertificate(declared, material, since, Map.of(), Map.of(), problem);
     }
 
     /** The action to take after polling the files. */
@@ -49,16 +50,16 @@ record Held(
         return now.equals(changing) ? Step.READ : Step.WAIT;
     }
 
-    Held seen(Map<Path, FileStamp> now) {
-        return new Held(declared, material, since, marks, now, problem);
+    LoadedCertificate seen(Map<Path, FileStamp> now) {
+        return new LoadedCertificate(declared, material, since, marks, now, problem);
     }
 
-    Held withProblem(String other) {
-        return new Held(declared, material, since, marks, changing, other);
+    LoadedCertificate withProblem(String other) {
+        return new LoadedCertificate(declared, material, since, marks, changing, other);
     }
 
     /** Records a failed reload and keeps the last valid certificate. */
-    Held reloadFailed(Map<Path, FileStamp> now, String reason) {
-        return new Held(declared, material, since, now, now, reason);
+    LoadedCertificate reloadFailed(Map<Path, FileStamp> now, String reason) {
+        return new LoadedCertificate(declared, material, since, now, now, reason);
     }
 }
