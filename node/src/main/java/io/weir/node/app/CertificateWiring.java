@@ -2,8 +2,8 @@ package io.weir.node.app;
 
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.control.certificates.AcmeChallenges;
+import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.certificates.ClusterChallenges;
-import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.certificates.NodeCertificates;
 import io.weir.node.control.secret.ClusterSecret;
 import io.weir.node.control.secret.ClusterTicketKeys;
@@ -30,7 +30,7 @@ record CertificateWiring(
         LocalSecrets secrets,
         Sealing sealing,
         Vault vault,
-        KeptCertificates kept,
+        ClusterCertificateStore kept,
         AcmeChallenges challenges,
         NodeCertificates certificates,
         TicketKeys tickets) {
@@ -39,7 +39,7 @@ record CertificateWiring(
         InstantSource clock = InstantSource.system();
         LocalSecrets secrets = new LocalSecrets(documentFolder(settings), System.getenv());
         Vault vault = ClusterVault.start(system, sealing);
-        KeptCertificates kept = new KeptCertificates(vault, clock);
+        ClusterCertificateStore kept = new ClusterCertificateStore(vault, clock);
         AcmeChallenges challenges = ClusterChallenges.start(system, sealing, clock);
         NodeCertificates certificates = NodeCertificates.start(secrets, kept, challenges, clock);
         system.getWhenTerminated().whenComplete((done, error) -> certificates.close());

@@ -6,7 +6,7 @@ import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.OrderScheduler.OrderPorts;
 import io.weir.node.control.certificates.AcmeChallenges;
 import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
-import io.weir.node.control.certificates.KeptCertificates;
+import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.decide.certificate.OrderCourse;
@@ -57,7 +57,7 @@ public final class AcmeOrders implements CertificateOrders, OrderCounters {
      */
     public record Ports(
             Vault vault,
-            KeptCertificates kept,
+            ClusterCertificateStore kept,
             AcmeChallenges challenges,
             Certificates certificates,
             Secrets secrets,

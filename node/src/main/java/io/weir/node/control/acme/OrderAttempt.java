@@ -2,8 +2,8 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
-import io.weir.node.control.certificates.KeptCertificates;
-import io.weir.node.control.certificates.KeptCertificates.Origin;
+import io.weir.node.control.certificates.ClusterCertificateStore;
+import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.UnusableCertificate;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
 import io.weir.node.decide.certificate.CertificateNames;
@@ -31,7 +31,7 @@ final class OrderAttempt {
 
     private final AcmeClient client;
     private final OrderHistory history;
-    private final KeptCertificates kept;
+    private final ClusterCertificateStore kept;
     private final InstantSource clock;
     private final DoubleSupplier jitter;
 
@@ -39,7 +39,7 @@ final class OrderAttempt {
     OrderAttempt(
             AcmeClient client,
             OrderHistory courses,
-            KeptCertificates kept,
+            ClusterCertificateStore kept,
             InstantSource clock,
             DoubleSupplier jitter) {
         this.client = client;

@@ -2,8 +2,8 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.control.certificates.KeptCertificates.Origin;
-import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
+import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
+import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
 import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.decide.certificate.CertificateNames;
@@ -32,13 +32,13 @@ public final class CertificateManager implements CertificateDesk {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateManager.class);
 
     private final NodeCertificates certificates;
-    private final KeptCertificates kept;
+    private final ClusterCertificateStore kept;
     private final CertificateOrders orders;
     private final Executor blocking;
 
     /** @param blocking validates certificates, which takes milliseconds */
     public CertificateManager(
-            NodeCertificates certificates, KeptCertificates kept, CertificateOrders orders, Executor blocking) {
+            NodeCertificates certificates, ClusterCertificateStore kept, CertificateOrders orders, Executor blocking) {
         this.certificates = certificates;
         this.orders = orders;
         this.kept = kept;

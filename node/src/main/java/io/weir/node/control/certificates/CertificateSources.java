@@ -2,8 +2,8 @@ package io.weir.node.control.certificates;
 
 import io.weir.config.model.Certificate;
 import io.weir.node.control.certificates.CertificateFiles.FileStamp;
-import io.weir.node.control.certificates.KeptCertificates.Origin;
-import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
+import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
+import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import java.nio.file.Path;
@@ -23,10 +23,10 @@ final class CertificateSources {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateSources.class);
 
     private final CertificateFiles files;
-    private final KeptCertificates kept;
+    private final ClusterCertificateStore kept;
     private final InstantSource clock;
 
-    CertificateSources(CertificateFiles files, KeptCertificates kept, InstantSource clock) {
+    CertificateSources(CertificateFiles files, ClusterCertificateStore kept, InstantSource clock) {
         this.files = files;
         this.kept = kept;
         this.clock = clock;

@@ -1,6 +1,6 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.control.certificates.KeptCertificates.StoredCertificate;
+import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.control.shared.ReplicatedValue.Reach;
 import io.weir.node.state.Certificates.CertificateMaterial;

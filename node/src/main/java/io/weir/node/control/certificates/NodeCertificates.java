@@ -4,7 +4,7 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.certificates.ActiveCertificates.CertificateSet;
 import io.weir.node.control.certificates.CertificateTexts.OcspResponse;
-import io.weir.node.control.certificates.KeptCertificates.Origin;
+import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.decide.certificate.Expiry;
 import io.weir.node.decide.certificate.Validity;
@@ -52,7 +52,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private final ScheduledExecutorService watching;
 
     private NodeCertificates(
-            LocalSecrets secrets, KeptCertificates keeping, AcmeChallenges challenges, InstantSource clock) {
+            LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
         CertificateFiles texts = new CertificateFiles(secrets);
         this.sources = new CertificateSources(texts, keeping, clock);
         this.challenges = challenges;
@@ -65,7 +65,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
 
     /** Watches files and the cluster store until closed. */
     public static NodeCertificates start(
-            LocalSecrets secrets, KeptCertificates keeping, AcmeChallenges challenges, InstantSource clock) {
+            LocalSecrets secrets, ClusterCertificateStore keeping, AcmeChallenges challenges, InstantSource clock) {
         NodeCertificates certificates = new NodeCertificates(secrets, keeping, challenges, clock);
         ScheduledExecutorService thread = certificates.watching;
         thread.scheduleWithFixedDelay(
@@ -202,11 +202,11 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
     private static final class StoreWatch {
         private static final Logger LOG = LoggerFactory.getLogger(StoreWatch.class);
 
-        private final KeptCertificates kept;
+        private final ClusterCertificateStore kept;
         private final CertificateSources sources;
         private final ActiveCertificates board;
 
-        StoreWatch(KeptCertificates kept, CertificateSources sources, ActiveCertificates board) {
+        StoreWatch(ClusterCertificateStore kept, CertificateSources sources, ActiveCertificates board) {
             this.kept = kept;
             this.sources = sources;
             this.board = board;

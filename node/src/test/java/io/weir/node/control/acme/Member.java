@@ -3,8 +3,8 @@ package io.weir.node.control.acme;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.certificates.CertificateManager;
+import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.certificates.ClusterChallenges;
-import io.weir.node.control.certificates.KeptCertificates;
 import io.weir.node.control.certificates.NodeCertificates;
 import io.weir.node.control.secret.ClusterVault;
 import io.weir.node.control.secret.LocalSecrets;
@@ -35,7 +35,7 @@ record Member(
         implements AutoCloseable {
     static Member start(ActorSystem<?> system, Path folder, InstantSource clock) {
         Vault vault = ClusterVault.start(system, Secret.of(1));
-        KeptCertificates kept = new KeptCertificates(vault, clock);
+        ClusterCertificateStore kept = new ClusterCertificateStore(vault, clock);
         ClusterChallenges challenges = ClusterChallenges.start(system, Secret.of(1), clock);
         LocalSecrets secrets = new LocalSecrets(folder, Map.of("MAC", Pebble.MAC + "\n"));
         NodeCertificates certificates = NodeCertificates.start(secrets, kept, challenges, clock);

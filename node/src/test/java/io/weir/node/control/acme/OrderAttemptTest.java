@@ -8,8 +8,8 @@ import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.ScriptedServer.Reply;
-import io.weir.node.control.certificates.KeptCertificates;
-import io.weir.node.control.certificates.KeptCertificates.Origin;
+import io.weir.node.control.certificates.ClusterCertificateStore;
+import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.decide.certificate.OrderCourse;
 import io.weir.node.testkit.MemoryVault;
@@ -33,7 +33,7 @@ final class OrderAttemptTest {
     private final MemoryVault vault = new MemoryVault();
     private final OrderHistory courses = new OrderHistory(vault);
     private volatile Duration ahead = Duration.ZERO;
-    private final KeptCertificates kept = new KeptCertificates(vault, this::now);
+    private final ClusterCertificateStore kept = new ClusterCertificateStore(vault, this::now);
     private final OrderAttempt run = new OrderAttempt(client(), courses, kept, this::now, () -> 0);
 
     @AfterEach

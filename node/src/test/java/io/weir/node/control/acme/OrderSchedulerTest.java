@@ -6,7 +6,7 @@ import io.weir.node.control.acme.OrderAttempt.Outcome;
 import io.weir.node.control.acme.OrderScheduler.OrderCommand;
 import io.weir.node.control.acme.OrderScheduler.OrderPorts;
 import io.weir.node.control.acme.ScriptedServer.Reply;
-import io.weir.node.control.certificates.KeptCertificates;
+import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.control.secret.Vault.RecordId;
 import io.weir.node.state.Certificates;
@@ -57,8 +57,8 @@ final class OrderSchedulerTest {
                 secrets,
                 new AcmeClient.Timeouts(Duration.ofMillis(100), Duration.ofSeconds(10)));
         InstantSource clock = InstantSource.system();
-        OrderAttempt run =
-                new OrderAttempt(client, new OrderHistory(vault), new KeptCertificates(vault, clock), clock, () -> 0);
+        OrderAttempt run = new OrderAttempt(
+                client, new OrderHistory(vault), new ClusterCertificateStore(vault, clock), clock, () -> 0);
         return new OrderPorts(() -> document, Certificates.NONE, run, clock, outcomes::add);
     }
 }

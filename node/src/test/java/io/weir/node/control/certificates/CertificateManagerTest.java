@@ -41,7 +41,7 @@ final class CertificateManagerTest {
     private record Node(NodeCertificates certificates, CertificateDesk desk) {
         static Node start(ActorSystem<?> system, Path folder, Sealing sealing) {
             InstantSource clock = InstantSource.system();
-            KeptCertificates kept = new KeptCertificates(ClusterVault.start(system, sealing), clock);
+            ClusterCertificateStore kept = new ClusterCertificateStore(ClusterVault.start(system, sealing), clock);
             NodeCertificates certificates =
                     NodeCertificates.start(new LocalSecrets(folder, Map.of()), kept, new NoChallenges(), clock);
             system.getWhenTerminated().whenComplete((done, error) -> certificates.close());

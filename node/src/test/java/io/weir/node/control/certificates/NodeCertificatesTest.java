@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.control.certificates.KeptCertificates.Origin;
+import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.MemoryVault;
@@ -44,7 +44,7 @@ final class NodeCertificatesTest {
     private Path folder;
 
     private NodeCertificates certificates;
-    private KeptCertificates kept;
+    private ClusterCertificateStore kept;
     private volatile Duration ahead = Duration.ZERO;
     private final InstantSource clock = () -> Instant.now().plus(ahead);
     private final List<String> changed = new CopyOnWriteArrayList<>();
@@ -52,7 +52,7 @@ final class NodeCertificatesTest {
     @BeforeEach
     void start() {
         Map<String, String> environment = Map.of("CHAIN", FROM_ENV.chainPem(), "KEY", FROM_ENV.keyPem());
-        kept = new KeptCertificates(new MemoryVault(), clock);
+        kept = new ClusterCertificateStore(new MemoryVault(), clock);
         certificates = NodeCertificates.start(new LocalSecrets(folder, environment), kept, new NoChallenges(), clock);
         certificates.onChange(changed::add);
     }
@@ -274,7 +274,7 @@ final class NodeCertificatesTest {
 
     @Test
     void withoutAClusterSecretNothingIsOrdered() {
-        KeptCertificates none = new KeptCertificates(new MemoryVault(false), clock);
+        ClusterCertificateStore none = new ClusterCertificateStore(new MemoryVault(false), clock);
         try (NodeCertificates without =
                 NodeCertificates.start(new LocalSecrets(folder, Map.of()), none, new NoChallenges(), clock)) {
             for (boolean decided : new boolean[] {true, false}) {

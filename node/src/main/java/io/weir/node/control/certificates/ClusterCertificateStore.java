@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /** Uploaded and ACME-issued certificates, stored encrypted on every node. */
-public final class KeptCertificates {
+public final class ClusterCertificateStore {
     private final Vault vault;
     private final InstantSource clock;
 
@@ -47,7 +47,7 @@ public final class KeptCertificates {
         }
     }
 
-    public KeptCertificates(Vault vault, InstantSource clock) {
+    public ClusterCertificateStore(Vault vault, InstantSource clock) {
         this.vault = vault;
         this.clock = clock;
     }
