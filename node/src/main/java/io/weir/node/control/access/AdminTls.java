@@ -5,7 +5,7 @@ import io.weir.config.parse.NamedFiles;
 import io.weir.node.control.access.AdminTls.AdminTlsContext.Texts;
 import io.weir.node.control.certificates.ExpiryLog;
 import io.weir.node.control.certificates.PemText;
-import io.weir.node.control.certificates.UnusableCertificate;
+import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.decide.certificate.KeyMatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -153,7 +153,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
                 SSLContext context = SSLContext.getInstance("TLS");
                 context.init(shown.getKeyManagers(), believed.getTrustManagers(), null);
                 return new AdminTlsContext(texts, context, chain, texts.trust().isPresent());
-            } catch (UnusableCertificate e) {
+            } catch (UnusableCertificateException e) {
                 throw new IOException(e.reason());
             } catch (GeneralSecurityException e) {
                 throw new IOException("weir.admin.tls cannot be used: " + e.getMessage(), e);
@@ -161,7 +161,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
         }
 
         private static KeyStore authorities(Optional<String> trust)
-                throws IOException, GeneralSecurityException, UnusableCertificate {
+                throws IOException, GeneralSecurityException, UnusableCertificateException {
             KeyStore authorities = empty();
             if (trust.isPresent()) {
                 for (X509Certificate authority : certificates(trust.get(), "trust")) {
@@ -178,7 +178,7 @@ public final class AdminTls implements Supplier<SSLEngine> {
         }
 
         private static List<X509Certificate> certificates(String pem, String setting)
-                throws IOException, UnusableCertificate {
+                throws IOException, UnusableCertificateException {
             List<X509Certificate> certificates =
                     PemText.read(pem, "weir.admin.tls." + setting).certificates();
             if (certificates.isEmpty()) {

@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.config.model.SecretRef;
 import io.weir.node.control.certificates.PemText;
-import io.weir.node.control.certificates.UnusableCertificate;
+import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.net.Authenticator;
@@ -64,7 +64,7 @@ final class AcmeServerProvider extends AbstractAcmeProvider {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, factory.getTrustManagers(), null);
             return context;
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             throw new OrderFailure(e.reason());
         } catch (IOException e) {
             throw new OrderFailure("trust: " + e.getMessage());

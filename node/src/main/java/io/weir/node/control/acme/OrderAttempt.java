@@ -4,7 +4,7 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
-import io.weir.node.control.certificates.UnusableCertificate;
+import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
 import io.weir.node.decide.certificate.CertificateNames;
 import io.weir.node.decide.certificate.OrderCourse;
@@ -85,7 +85,7 @@ final class OrderAttempt {
             return attempt(name, terms, course);
         } catch (OrderFailure e) {
             LOG.warn("certificate {}: cannot be ordered now: {}", name, e.reason());
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             LOG.error("certificate {}: its stored data cannot be used: {}", name, e.reason());
         }
         return Outcome.NOT_TRIED;
@@ -120,7 +120,7 @@ final class OrderAttempt {
     private Optional<Validity> held(String name) {
         try {
             return kept.get(Origin.ACME, name).map(material -> Validity.of(material.chain()));
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             return Optional.empty();
         }
     }
@@ -141,7 +141,7 @@ final class OrderAttempt {
             return Outcome.ISSUED;
         } catch (OrderFailure e) {
             return failed(name, begun.failed(clock.instant(), e.reason(), e.retryAfter(), jitter.getAsDouble()));
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             String why = "the issued certificate cannot be used: " + e.reason();
             return failed(name, begun.failed(clock.instant(), why, Optional.empty(), jitter.getAsDouble()));
         } catch (RuntimeException e) {

@@ -73,7 +73,7 @@ final class CertificateFileWatcher {
             if (!same) {
                 LOG.info("certificate {}: its files have changed and are in use", name);
             }
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             failures.incrementAndGet();
             active.replace(held, held.reloadFailed(now, e.reason()));
             LOG.error(

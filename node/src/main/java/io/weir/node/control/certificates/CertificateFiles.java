@@ -21,7 +21,7 @@ final class CertificateFiles {
         this.secrets = secrets;
     }
 
-    CertificateTexts read(Certificate.Source.Pem source) throws UnusableCertificate {
+    CertificateTexts read(Certificate.Source.Pem source) throws UnusableCertificateException {
         CertificateTexts.Named chain = named(source.chain());
         CertificateTexts.Named key = source.key().equals(source.chain()) ? chain : named(source.key());
         Optional<SecretRef> ocsp = source.ocsp();
@@ -29,20 +29,20 @@ final class CertificateFiles {
                 chain, key, ocsp.isPresent() ? named(ocsp.get()) : new CertificateTexts.Named("", new byte[0]));
     }
 
-    private CertificateTexts.Named named(SecretRef ref) throws UnusableCertificate {
+    private CertificateTexts.Named named(SecretRef ref) throws UnusableCertificateException {
         try {
             return new CertificateTexts.Named(ref.toString(), secrets.read(ref));
         } catch (IOException e) {
-            throw new UnusableCertificate(String.valueOf(e.getMessage()));
+            throw new UnusableCertificateException(String.valueOf(e.getMessage()));
         }
     }
 
     /** Checks that this node has the secrets it would need to place the order. */
-    void require(Certificate.Source.Acme source) throws UnusableCertificate {
+    void require(Certificate.Source.Acme source) throws UnusableCertificateException {
         if (source.trust().isPresent()) {
             CertificateTexts.Named trust = named(source.trust().get());
             if (PemText.read(trust.text(), trust.what()).certificates().isEmpty()) {
-                throw new UnusableCertificate(trust.what() + " has no certificate in PEM");
+                throw new UnusableCertificateException(trust.what() + " has no certificate in PEM");
             }
         }
         if (source.account().isPresent()) {

@@ -96,7 +96,7 @@ public final class CertificateManager implements CertificateDesk {
                     false,
                     problem,
                     Optional.empty());
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             return new Status(name, word, List.of(), Optional.empty(), false, false, e.reason(), Optional.empty());
         }
     }
@@ -131,7 +131,7 @@ public final class CertificateManager implements CertificateDesk {
                 }
                 return outcome(reach, failure);
             });
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             return done(new Outcome.Refused(e.reason()));
         } catch (IllegalArgumentException e) {
             return done(new Outcome.Refused(String.valueOf(e.getMessage())));

@@ -41,7 +41,7 @@ final class CertificateSources {
     }
 
     /** @param decided also accept a certificate that is expired or not yet valid */
-    LoadedCertificate load(Certificate certificate, boolean decided) throws UnusableCertificate {
+    LoadedCertificate load(Certificate certificate, boolean decided) throws UnusableCertificateException {
         LoadedCertificate held = certificate.source() instanceof Certificate.Source.Pem pem
                 ? ofFiles(certificate, pem, decided)
                 : kept(certificate, origin(certificate.source()).orElseThrow(), decided);
@@ -52,7 +52,7 @@ final class CertificateSources {
     }
 
     private LoadedCertificate ofFiles(Certificate certificate, Certificate.Source.Pem pem, boolean decided)
-            throws UnusableCertificate {
+            throws UnusableCertificateException {
         Map<Path, FileStamp> marks = files.marks(pem);
         CertificateTexts texts = files.read(pem);
         Instant now = clock.instant();
@@ -62,11 +62,13 @@ final class CertificateSources {
                 certificate, Optional.of(material), now, marks, marks, texts.warning(material, now));
     }
 
-    private LoadedCertificate kept(Certificate certificate, Origin origin, boolean decided) throws UnusableCertificate {
+    private LoadedCertificate kept(Certificate certificate, Origin origin, boolean decided)
+            throws UnusableCertificateException {
         String name = certificate.name();
         boolean ordered = certificate.source() instanceof Certificate.Source.Acme;
         if (ordered && !kept.isAvailable()) {
-            throw new UnusableCertificate("ACME requires a cluster secret to encrypt its keys. " + Sealing.HOW);
+            throw new UnusableCertificateException(
+                    "ACME requires a cluster secret to encrypt its keys. " + Sealing.HOW);
         }
         if (!decided && certificate.source() instanceof Certificate.Source.Acme acme) {
             files.require(acme);
@@ -77,18 +79,18 @@ final class CertificateSources {
             return kept(certificate, stored.get(), decided || ordered);
         }
         if (kept.isUnreadable(origin, name)) {
-            throw new UnusableCertificate(
+            throw new UnusableCertificateException(
                     "its stored data cannot be decrypted on this node; weir.cluster.secret-file must be the same on all nodes");
         }
         if (!ordered) {
-            throw new UnusableCertificate("it was not uploaded (PUT /v1/certificates/" + name + " first)");
+            throw new UnusableCertificateException("it was not uploaded (PUT /v1/certificates/" + name + " first)");
         }
         return LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, "");
     }
 
     /** Uses local state only. */
     LoadedCertificate kept(Certificate certificate, StoredCertificate stored, boolean decided)
-            throws UnusableCertificate {
+            throws UnusableCertificateException {
         Instant now = clock.instant();
         CertificateTexts texts = stored.texts();
         CertificateMaterial material =
@@ -97,12 +99,12 @@ final class CertificateSources {
     }
 
     /** A node that just joined may not have received the certificate yet. */
-    private void refresh(Origin origin, String name) throws UnusableCertificate {
+    private void refresh(Origin origin, String name) throws UnusableCertificateException {
         try {
             kept.refresh(origin, name).toCompletableFuture().get(BOUND_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UnusableCertificate("the node is shutting down");
+            throw new UnusableCertificateException("the node is shutting down");
         } catch (java.util.concurrent.ExecutionException | TimeoutException | CompletionException e) {
             // Fall back to the local copy.
             LOG.warn("certificate {}: other nodes did not reply whether they have a newer one", name);

@@ -37,39 +37,39 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
     }
 
     /** Assembles the certificate and checks that it can be served at {@code now}. */
-    CertificateMaterial validate(String name, Instant now) throws UnusableCertificate {
+    CertificateMaterial validate(String name, Instant now) throws UnusableCertificateException {
         CertificateMaterial material = assemble(name, now);
         Optional<String> problem = CertificateRules.untimely(material.chain(), now);
         if (problem.isPresent()) {
-            throw new UnusableCertificate(problem.get());
+            throw new UnusableCertificateException(problem.get());
         }
         return material;
     }
 
     /** Assembles the certificate even if it has expired; see {@link #warning}. */
-    CertificateMaterial assemble(String name, Instant now) throws UnusableCertificate {
+    CertificateMaterial assemble(String name, Instant now) throws UnusableCertificateException {
         PemText certificates = PemText.read(chain.text(), chain.what());
         if (certificates.certificates().isEmpty()) {
-            throw new UnusableCertificate(chain.what() + " has no certificate in PEM");
+            throw new UnusableCertificateException(chain.what() + " has no certificate in PEM");
         }
         PrivateKey secret = PemText.read(key.text(), key.what()).key();
         if (secret == null) {
-            throw new UnusableCertificate(key.what() + " has no private key in PEM");
+            throw new UnusableCertificateException(key.what() + " has no private key in PEM");
         }
         ChainOrder.Arranged arranged = ChainOrder.arrange(certificates.certificates(), secret);
         if (!arranged.problem().isEmpty()) {
-            throw new UnusableCertificate(arranged.problem());
+            throw new UnusableCertificateException(arranged.problem());
         }
         Optional<String> problem = CertificateRules.problem(arranged.chain());
         if (problem.isPresent()) {
-            throw new UnusableCertificate(problem.get());
+            throw new UnusableCertificateException(problem.get());
         }
         CertificateMaterial bare = new CertificateMaterial(name, arranged.chain(), secret, new byte[0]);
         return ocsp.content().length == 0 ? bare : stapled(bare, now);
     }
 
     /** Omits a stale OCSP response, which would make clients reject an otherwise valid certificate. */
-    private CertificateMaterial stapled(CertificateMaterial bare, Instant now) throws UnusableCertificate {
+    private CertificateMaterial stapled(CertificateMaterial bare, Instant now) throws UnusableCertificateException {
         OcspResponse response = OcspResponse.read(ocsp.content(), bare.leaf(), ocsp.what());
         return now.isAfter(response.until())
                 ? bare
@@ -96,7 +96,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
         private static final int SEQUENCE = 0x30;
 
         /** @param text DER, raw or in base64 (environment variables cannot hold binary data) */
-        static OcspResponse read(byte[] text, X509Certificate leaf, String what) throws UnusableCertificate {
+        static OcspResponse read(byte[] text, X509Certificate leaf, String what) throws UnusableCertificateException {
             try {
                 byte[] der = text.length > 0 && text[0] == SEQUENCE
                         ? text
@@ -112,9 +112,9 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
                     }
                 }
             } catch (IOException | OCSPException | RuntimeException e) {
-                throw new UnusableCertificate(what + " is not an OCSP response in DER");
+                throw new UnusableCertificateException(what + " is not an OCSP response in DER");
             }
-            throw new UnusableCertificate(what + " is not a successful OCSP response about this certificate");
+            throw new UnusableCertificateException(what + " is not a successful OCSP response about this certificate");
         }
     }
 }

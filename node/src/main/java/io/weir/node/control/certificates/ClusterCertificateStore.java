@@ -64,18 +64,18 @@ public final class ClusterCertificateStore {
      * @param chain PEM, in any order
      * @param key PEM; may be the same text
      * @param ocsp DER; empty if none
-     * @throws UnusableCertificate if it cannot be served; nothing is stored
+     * @throws UnusableCertificateException if it cannot be served; nothing is stored
      * @throws IllegalStateException unless {@link #isAvailable}
      */
     public CompletionStage<Reach> store(Origin origin, String name, String chain, String key, byte[] ocsp)
-            throws UnusableCertificate {
+            throws UnusableCertificateException {
         Instant now = clock.instant();
         StoredCertificate stored = new StoredCertificate(
                 chain.getBytes(StandardCharsets.UTF_8), key.getBytes(StandardCharsets.UTF_8), ocsp, now);
         stored.texts().validate(name, now);
         byte[] bytes = stored.bytes();
         if (bytes.length > Vault.MAX_BYTES) {
-            throw new UnusableCertificate("has more than " + Vault.MAX_BYTES + " bytes");
+            throw new UnusableCertificateException("has more than " + Vault.MAX_BYTES + " bytes");
         }
         return vault.put(origin.id(name), bytes);
     }
@@ -95,7 +95,7 @@ public final class ClusterCertificateStore {
     }
 
     /** The local copy, even if expired; empty if none. */
-    public Optional<CertificateMaterial> get(Origin origin, String name) throws UnusableCertificate {
+    public Optional<CertificateMaterial> get(Origin origin, String name) throws UnusableCertificateException {
         Optional<StoredCertificate> stored = stored(origin, name);
         return stored.isEmpty()
                 ? Optional.empty()
@@ -107,7 +107,7 @@ public final class ClusterCertificateStore {
         return vault.get(origin.id(name)).map(StoredCertificate::since);
     }
 
-    Optional<StoredCertificate> stored(Origin origin, String name) throws UnusableCertificate {
+    Optional<StoredCertificate> stored(Origin origin, String name) throws UnusableCertificateException {
         Optional<byte[]> bytes = vault.get(origin.id(name));
         return bytes.isEmpty() ? Optional.empty() : Optional.of(StoredCertificate.parse(bytes.get()));
     }
@@ -161,11 +161,12 @@ public final class ClusterCertificateStore {
                     : Instant.ofEpochMilli(ByteBuffer.wrap(bytes, 1, Long.BYTES).getLong());
         }
 
-        /** @throws UnusableCertificate if a newer Weir version wrote an unknown format */
-        static StoredCertificate parse(byte[] bytes) throws UnusableCertificate {
+        /** @throws UnusableCertificateException if a newer Weir version wrote an unknown format */
+        static StoredCertificate parse(byte[] bytes) throws UnusableCertificateException {
             try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
                 if (in.readByte() != VERSION) {
-                    throw new UnusableCertificate("it is stored in a format that this version does not support");
+                    throw new UnusableCertificateException(
+                            "it is stored in a format that this version does not support");
                 }
                 Instant since = Instant.ofEpochMilli(in.readLong());
                 return new StoredCertificate(part(in), part(in), part(in), since);

@@ -168,7 +168,7 @@ public final class ClusterChallenges implements AcmeChallenges {
                         new CertificateMaterial(
                                 key.substring(TLS.length()), chain.certificates(), secret.key(), new byte[0]));
             }
-        } catch (UnusableCertificate e) {
+        } catch (UnusableCertificateException e) {
             LOG.error("an ACME challenge cannot be used: {}", e.reason());
         }
         return null;

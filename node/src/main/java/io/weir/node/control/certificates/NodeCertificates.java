@@ -118,7 +118,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             String name = certificate.name();
             try {
                 loaded.put(name, sources.load(certificate, decided));
-            } catch (UnusableCertificate e) {
+            } catch (UnusableCertificateException e) {
                 loaded.put(name, LoadedCertificate.kept(certificate, Optional.empty(), Instant.EPOCH, e.reason()));
                 failure = failure.or(() -> Optional.of("certificate " + name + ": " + e.reason()));
             }
@@ -224,7 +224,8 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
             String name = held.declared().name();
             try {
                 if (kept.isUnreadable(origin, name)) {
-                    throw new UnusableCertificate("it cannot be decrypted with the cluster secret of this node");
+                    throw new UnusableCertificateException(
+                            "it cannot be decrypted with the cluster secret of this node");
                 }
                 Optional<Instant> since = kept.since(origin, name);
                 if (since.isPresent()
@@ -235,7 +236,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                                     held.declared(), kept.stored(origin, name).orElseThrow(), true));
                     LOG.info("certificate {}: renewed", name);
                 }
-            } catch (UnusableCertificate e) {
+            } catch (UnusableCertificateException e) {
                 if (!held.problem().equals(e.reason())) {
                     board.replace(held, held.reloadFailed(held.marks(), e.reason()));
                     LOG.error(
@@ -303,7 +304,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                                     held.changing(),
                                     problem));
                 }
-            } catch (UnusableCertificate e) {
+            } catch (UnusableCertificateException e) {
                 throw new IllegalStateException("a validated certificate cannot be parsed", e);
             }
         }

@@ -42,7 +42,7 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
     }
 
     /** @param what the label for error messages, e.g. {@code file:certs/example.pem} */
-    public static PemText read(String text, String what) throws UnusableCertificate {
+    public static PemText read(String text, String what) throws UnusableCertificateException {
         List<X509Certificate> certificates = new ArrayList<>();
         PrivateKey key = null;
         try (PEMParser parser = new PEMParser(new StringReader(text))) {
@@ -52,24 +52,24 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
                 } else {
                     PrivateKey found = key(block, what);
                     if (found != null && key != null) {
-                        throw new UnusableCertificate(what + " has more than one key");
+                        throw new UnusableCertificateException(what + " has more than one key");
                     }
                     key = found == null ? key : found;
                 }
             }
         } catch (IOException | CertificateException | RuntimeException e) {
             // The parser's own message may quote the text, which may be a key.
-            throw new UnusableCertificate(what + " is not valid PEM");
+            throw new UnusableCertificateException(what + " is not valid PEM");
         }
         if (certificates.size() > MAX_CERTIFICATES) {
-            throw new UnusableCertificate(what + " has more than " + MAX_CERTIFICATES + " certificates");
+            throw new UnusableCertificateException(what + " has more than " + MAX_CERTIFICATES + " certificates");
         }
         return new PemText(certificates, key);
     }
 
-    private static @Nullable PrivateKey key(Object block, String what) throws UnusableCertificate {
+    private static @Nullable PrivateKey key(Object block, String what) throws UnusableCertificateException {
         if (block instanceof PEMEncryptedKeyPair || block instanceof PKCS8EncryptedPrivateKeyInfo) {
-            throw new UnusableCertificate(what + " has an encrypted key (expected one without a passphrase)");
+            throw new UnusableCertificateException(what + " has an encrypted key (expected one without a passphrase)");
         }
         PrivateKeyInfo info = block instanceof PEMKeyPair pair
                 ? pair.getPrivateKeyInfo()
@@ -87,8 +87,8 @@ public record PemText(List<X509Certificate> certificates, @Nullable PrivateKey k
         }
     }
 
-    private static PrivateKey unsupported(String what) throws UnusableCertificate {
-        throw new UnusableCertificate(what
+    private static PrivateKey unsupported(String what) throws UnusableCertificateException {
+        throw new UnusableCertificateException(what
                 + " has a key of a kind that is not supported (expected RSA, EC on P-256, P-384 or P-521, or Ed25519)");
     }
 

@@ -29,11 +29,12 @@ final class CertificateTextsTest {
     private static final TestCertificate GOOD = MIDDLE.leaf("shop.example.com").issue();
     private static final TestCertificate OTHER = ROOT.leaf("other.example.com").issue();
 
-    private static CertificateMaterial judge(String chain, String key) throws UnusableCertificate {
+    private static CertificateMaterial judge(String chain, String key) throws UnusableCertificateException {
         return judge(chain, key, "");
     }
 
-    private static CertificateMaterial judge(String chain, String key, String ocsp) throws UnusableCertificate {
+    private static CertificateMaterial judge(String chain, String key, String ocsp)
+            throws UnusableCertificateException {
         return new CertificateTexts(named("CHAIN", chain), named("KEY", key), named("OCSP", ocsp))
                 .validate("shop", Instant.now());
     }
@@ -88,7 +89,8 @@ final class CertificateTextsTest {
     @ParameterizedTest
     @MethodSource("refusals")
     void whatCannotBeUsedIsRefusedWithItsReason(String chain, String key, String reason) {
-        UnusableCertificate refused = assertThrows(UnusableCertificate.class, () -> judge(chain, key));
+        UnusableCertificateException refused =
+                assertThrows(UnusableCertificateException.class, () -> judge(chain, key));
         assertTrue(refused.reason().startsWith(reason), refused.reason());
     }
 
@@ -111,7 +113,8 @@ final class CertificateTextsTest {
         "secp521r1, SHA512withECDSA, EC P-521",
         "Ed25519,   Ed25519,         Ed25519",
     })
-    void keysOfEachKindAreReadInEachForm(String kind, String signature, String shown) throws UnusableCertificate {
+    void keysOfEachKindAreReadInEachForm(String kind, String signature, String shown)
+            throws UnusableCertificateException {
         TestCertificate made = MadeByHand.selfSigned(kind, signature);
         // That the key belongs to the chain is part of the judgement.
         assertEquals(made.chain(), judge(made.chainPem(), made.keyPem()).chain());
@@ -122,7 +125,7 @@ final class CertificateTextsTest {
     }
 
     @Test
-    void aChainInAnotherOrderIsPutInOrderAndKeepsItsRoot() throws UnusableCertificate {
+    void aChainInAnotherOrderIsPutInOrderAndKeepsItsRoot() throws UnusableCertificateException {
         String leaf = new TestCertificate(List.of(GOOD.leaf()), GOOD.key()).chainPem();
         CertificateMaterial judged = judge(ROOT.pem() + MIDDLE.pem() + leaf + MIDDLE.pem(), GOOD.keyPem());
         assertEquals(List.of(GOOD.leaf(), MIDDLE.certificate(), ROOT.certificate()), judged.chain());
@@ -133,21 +136,21 @@ final class CertificateTextsTest {
         // Its name and signature are right, but nobody allowed it to issue.
         TestCertificate issuer = MadeByHand.selfSigned("secp256r1", "SHA256withECDSA");
         TestCertificate leaf = MadeByHand.issuedBy(issuer);
-        UnusableCertificate refused = assertThrows(
-                UnusableCertificate.class, () -> judge(leaf.chainPem() + issuer.chainPem(), leaf.keyPem()));
+        UnusableCertificateException refused = assertThrows(
+                UnusableCertificateException.class, () -> judge(leaf.chainPem() + issuer.chainPem(), leaf.keyPem()));
         assertEquals(
                 "its issuer \"CN=by.hand.test\" signs the previous certificate, but is not a certificate authority",
                 refused.reason());
     }
 
     @Test
-    void oneTextMayHoldChainAndKey() throws UnusableCertificate {
+    void oneTextMayHoldChainAndKey() throws UnusableCertificateException {
         String both = GOOD.keyPem() + GOOD.chainPem();
         assertEquals(GOOD.chain(), judge(both, both).chain());
     }
 
     @Test
-    void aResponseIsStapledWhileItIsFresh() throws UnusableCertificate {
+    void aResponseIsStapledWhileItIsFresh() throws UnusableCertificateException {
         byte[] fresh = MadeByHand.ocsp(OTHER, ROOT, Instant.now().plus(Duration.ofDays(1)));
         byte[] old = MadeByHand.ocsp(OTHER, ROOT, Instant.now().minus(Duration.ofDays(1)));
         CertificateTexts texts = new CertificateTexts(
@@ -173,8 +176,8 @@ final class CertificateTextsTest {
                     named("CHAIN", GOOD.chainPem()),
                     named("KEY", GOOD.keyPem()),
                     new CertificateTexts.Named("OCSP", ocsp));
-            UnusableCertificate refused =
-                    assertThrows(UnusableCertificate.class, () -> texts.validate("shop", Instant.now()));
+            UnusableCertificateException refused =
+                    assertThrows(UnusableCertificateException.class, () -> texts.validate("shop", Instant.now()));
             assertTrue(refused.reason().startsWith("OCSP is not a"), refused.reason());
         }
     }
@@ -194,14 +197,14 @@ final class CertificateTextsTest {
             CertificateTexts.Named one = new CertificateTexts.Named("TEXT", damaged);
             try {
                 new CertificateTexts(one, one, named("", "")).validate("shop", Instant.now());
-            } catch (UnusableCertificate e) {
+            } catch (UnusableCertificateException e) {
                 assertFalse(e.reason().contains(secret), "seed " + seed);
             }
         }
     }
 
     @Test
-    void nothingShowsTheKey() throws UnusableCertificate {
+    void nothingShowsTheKey() throws UnusableCertificateException {
         String secret = GOOD.keyPem().split("\n", -1)[1];
         CertificateTexts texts =
                 new CertificateTexts(named("C", GOOD.chainPem()), named("K", GOOD.keyPem()), named("", ""));

@@ -208,12 +208,12 @@ final class NodeCertificatesTest {
         awaitSerial("a", issue().write(folder, "a"));
     }
 
-    private void upload(String name, TestCertificate certificate) throws UnusableCertificate {
+    private void upload(String name, TestCertificate certificate) throws UnusableCertificateException {
         kept.store(Origin.UPLOADED, name, certificate.chainPem(), certificate.keyPem(), new byte[0]);
     }
 
     @Test
-    void whatIsUploadedIsThereForTheDocumentAndIsReplaced() throws UnusableCertificate {
+    void whatIsUploadedIsThereForTheDocumentAndIsReplaced() throws UnusableCertificateException {
         GatewayConfig document = document("{ name: up, uploaded: true }");
         StagingException refused = assertThrows(StagingException.class, () -> certificates.stage(document, false));
         assertEquals("certificate up: it was not uploaded (PUT /v1/certificates/up first)", refused.getMessage());
@@ -228,16 +228,17 @@ final class NodeCertificatesTest {
     }
 
     @Test
-    void whatCannotBeUsedIsNotKept() throws UnusableCertificate {
+    void whatCannotBeUsedIsNotKept() throws UnusableCertificateException {
         TestCertificate expired = CA.leaf("a.test").expired().issue();
-        assertThrows(UnusableCertificate.class, () -> upload("up", expired));
+        assertThrows(UnusableCertificateException.class, () -> upload("up", expired));
         assertTrue(kept.get(Origin.UPLOADED, "up").isEmpty());
         TestCertificate large = CA.leaf("a.test")
                 .hosts(IntStream.range(0, 1500)
                         .mapToObj(i -> "h" + i + ".a-rather-long-name.test")
                         .toArray(String[]::new))
                 .issue();
-        UnusableCertificate refused = assertThrows(UnusableCertificate.class, () -> upload("up", large));
+        UnusableCertificateException refused =
+                assertThrows(UnusableCertificateException.class, () -> upload("up", large));
         assertEquals("has more than 46080 bytes", refused.reason());
     }
 
@@ -289,7 +290,7 @@ final class NodeCertificatesTest {
 
     /** A node that starts again must not stay away because one of many certificates was forgotten. */
     @Test
-    void whatHasExpiredIsRefusedInACandidateOnly() throws UnusableCertificate {
+    void whatHasExpiredIsRefusedInACandidateOnly() throws UnusableCertificateException {
         TestCertificate made = issue().write(folder, "a");
         upload("up", made);
         GatewayConfig document =

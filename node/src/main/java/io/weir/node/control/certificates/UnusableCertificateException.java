@@ -1,10 +1,10 @@
 package io.weir.node.control.certificates;
 
 /** A certificate cannot be used. The message is shown after its name and contains no secrets. */
-public final class UnusableCertificate extends Exception {
+public final class UnusableCertificateException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    UnusableCertificate(String reason) {
+    UnusableCertificateException(String reason) {
         super(reason);
     }
 
