@@ -18,41 +18,41 @@ sealed interface AgentCommand {
     /** The background task has finished. */
     sealed interface Done extends AgentCommand {
         /** Replies to the writer, if it is waiting. */
-        default void answer(String member) {}
+        default void reply(String member) {}
     }
 
-    record Prepared(ConfigAgentMessage.Prepare request, AgentWork.Held held) implements Done {
+    record Prepared(ConfigAgentMessage.Prepare request, AgentWork.StagedRevision held) implements Done {
         @Override
-        public void answer(String member) {
+        public void reply(String member) {
             request.replyTo().tell(new ConfigWriterMessage.Staged(request.epoch(), request.round(), member));
         }
     }
 
     record PrepareFailed(ConfigAgentMessage.Prepare request, String reason, boolean refused) implements Done {
         @Override
-        public void answer(String member) {
+        public void reply(String member) {
             request.replyTo()
                     .tell(new ConfigWriterMessage.NotStaged(request.epoch(), request.round(), member, reason, refused));
         }
     }
 
-    record Committed(ConfigAgentMessage.Commit request, AgentWork.Held held) implements Done {
+    record Committed(ConfigAgentMessage.Commit request, AgentWork.StagedRevision held) implements Done {
         @Override
-        public void answer(String member) {
+        public void reply(String member) {
             request.replyTo().tell(new ConfigWriterMessage.Committed(request.epoch(), request.round(), member));
         }
     }
 
     record CommitFailed(ConfigAgentMessage.Commit request, String reason) implements Done {
         @Override
-        public void answer(String member) {
+        public void reply(String member) {
             request.replyTo()
                     .tell(new ConfigWriterMessage.NotCommitted(request.epoch(), request.round(), member, reason));
         }
     }
 
     /** This node has activated the cluster's live revision. */
-    record CaughtUp(AgentWork.Held held) implements Done {}
+    record CaughtUp(AgentWork.StagedRevision held) implements Done {}
 
     record CatchUpFailed(ConfigMark mark, String reason) implements Done {}
 
@@ -64,7 +64,7 @@ sealed interface AgentCommand {
     }
 
     /** The agent's dependencies. */
-    record Surroundings(
+    record Dependencies(
             String member,
             String node,
             ActorRef<ConfigWriterMessage> writer,

@@ -8,7 +8,7 @@ import io.weir.config.parse.ParseResult;
 import io.weir.config.parse.RevisionReader;
 import io.weir.config.size.HeapGuard.HeapFullException;
 import io.weir.config.size.MemoryEstimate;
-import io.weir.node.control.config.RevisionStore.History;
+import io.weir.node.control.config.RevisionStore.RevisionHistory;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.Stager;
 import io.weir.policy.api.StagingException;
@@ -56,7 +56,7 @@ final class AgentWork {
     private volatile MemoryEstimate liveNeed = MemoryEstimate.NONE;
 
     /** A parsed and staged revision. */
-    record Held(ConfigMark mark, Configuration configuration, MemoryEstimate need, Stager.Staged staged) {}
+    record StagedRevision(ConfigMark mark, Configuration configuration, MemoryEstimate need, Stager.Staged staged) {}
 
     AgentWork(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board) {
         this(system, store, stager, board, Runtime.getRuntime().maxMemory());
@@ -73,13 +73,14 @@ final class AgentWork {
     }
 
     /** First phase. Starts by releasing {@code former}, the candidate of a round that ended without this node. */
-    CompletionStage<Held> prepare(ConfigMark mark, ActorRef<ConfigAgentMessage> source, Optional<Held> former) {
+    CompletionStage<StagedRevision> prepare(
+            ConfigMark mark, ActorRef<ConfigAgentMessage> source, Optional<StagedRevision> former) {
         return fetchAndStage(mark, source, former, false)
                 .thenApplyAsync(held -> kept(held, store::keepCandidate), blocking);
     }
 
     /** Second phase: persists, then activates. */
-    CompletionStage<Held> commit(Held held) {
+    CompletionStage<StagedRevision> commit(StagedRevision held) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     unchecked(() -> store.commit(held.mark().number()));
@@ -89,13 +90,14 @@ final class AgentWork {
     }
 
     /** Both phases at once, for a revision that is decided. */
-    CompletionStage<Held> catchUp(ConfigMark mark, ActorRef<ConfigAgentMessage> source, Optional<Held> former) {
+    CompletionStage<StagedRevision> catchUp(
+            ConfigMark mark, ActorRef<ConfigAgentMessage> source, Optional<StagedRevision> former) {
         return fetchAndStage(mark, source, former, true)
                 .thenApplyAsync(held -> use(kept(held, store::adopt)), blocking);
     }
 
     /** Activates the revision stored on disk. */
-    CompletionStage<Held> activateStored() {
+    CompletionStage<StagedRevision> activateStored() {
         return CompletableFuture.supplyAsync(this::stored, blocking)
                 .thenComposeAsync(stored -> stage(stored.mark(), stored.text(), true), blocking)
                 .thenApplyAsync(this::use, blocking);
@@ -108,7 +110,7 @@ final class AgentWork {
                     try {
                         ConfigMark live =
                                 store.live().map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
-                        return History.of(store.kept(), live);
+                        return RevisionHistory.of(store.kept(), live);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -133,22 +135,22 @@ final class AgentWork {
         return reader.read(text, fileName, board.live().document());
     }
 
-    CompletionStage<Void> discard(Optional<Held> former, boolean burn) {
-        return giveBack(former).thenRunAsync(() -> unchecked(() -> store.discard(burn)), blocking);
+    CompletionStage<Void> discard(Optional<StagedRevision> former, boolean burn) {
+        return release(former).thenRunAsync(() -> unchecked(() -> store.discard(burn)), blocking);
     }
 
     CompletionStage<Void> burn(long highest) {
         return CompletableFuture.runAsync(() -> unchecked(() -> store.burn(highest)), blocking);
     }
 
-    private CompletionStage<Held> fetchAndStage(
-            ConfigMark mark, ActorRef<ConfigAgentMessage> source, Optional<Held> former, boolean decided) {
-        return giveBack(former)
+    private CompletionStage<StagedRevision> fetchAndStage(
+            ConfigMark mark, ActorRef<ConfigAgentMessage> source, Optional<StagedRevision> former, boolean decided) {
+        return release(former)
                 .thenCompose(nothing -> fetch(mark.hash(), source))
                 .thenComposeAsync(text -> stage(mark, text, decided), blocking);
     }
 
-    private CompletionStage<Void> giveBack(Optional<Held> former) {
+    private CompletionStage<Void> release(Optional<StagedRevision> former) {
         return CompletableFuture.runAsync(
                 () -> former.ifPresent(held -> held.staged().discard()), blocking);
     }
@@ -179,14 +181,14 @@ final class AgentWork {
         return new String(text, StandardCharsets.UTF_8);
     }
 
-    private CompletionStage<Held> stage(ConfigMark mark, String text, boolean decided) {
+    private CompletionStage<StagedRevision> stage(ConfigMark mark, String text, boolean decided) {
         GatewayConfig document = read(mark, text);
         MemoryEstimate need = MemoryEstimate.of(document, text.length());
         need.rejectionReason(liveNeed, heapBytes).ifPresent(reason -> {
             throw new StagingException(reason);
         });
         return stager.stage(mark.number(), mark.hash(), document, decided)
-                .thenApply(staged -> new Held(mark, new Configuration(text, document), need, staged));
+                .thenApply(staged -> new StagedRevision(mark, new Configuration(text, document), need, staged));
     }
 
     private GatewayConfig read(ConfigMark mark, String text) {
@@ -199,7 +201,7 @@ final class AgentWork {
     }
 
     /** Persists a staged revision. On failure it is discarded, which releases its ports. */
-    private static Held kept(Held held, Keeping keeping) {
+    private static StagedRevision kept(StagedRevision held, Keeping keeping) {
         try {
             keeping.keep(held.mark(), held.configuration().text());
             return held;
@@ -209,7 +211,7 @@ final class AgentWork {
         }
     }
 
-    private Held use(Held held) {
+    private StagedRevision use(StagedRevision held) {
         ConfigDesk.Live before = board.live();
         held.staged().activate();
         liveNeed = held.need();

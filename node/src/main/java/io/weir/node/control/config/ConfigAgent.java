@@ -1,7 +1,7 @@
 package io.weir.node.control.config;
 
-import io.weir.node.control.config.AgentCommand.Surroundings;
-import io.weir.node.control.config.AgentWork.Held;
+import io.weir.node.control.config.AgentCommand.Dependencies;
+import io.weir.node.control.config.AgentWork.StagedRevision;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigAgentMessage.OfWriter;
@@ -37,16 +37,16 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private static final int MAX_REASON = 8_000;
     private static final Logger LOG = LoggerFactory.getLogger(ConfigAgent.class);
 
-    private final Surroundings around;
+    private final Dependencies dependencies;
     private final AgentWork work;
     private final RevisionStore store;
     private final ActorRef<ConfigAgentMessage> self;
-    private final HeldDocuments documents;
+    private final ConfigChunkServer documents;
     private final Backoff backoff = new Backoff();
     private ConfigMark live;
     private long active;
     private long epoch;
-    private Optional<Held> candidate = Optional.empty();
+    private Optional<StagedRevision> candidate = Optional.empty();
     private long candidateRound;
     private long committedRound;
     private boolean working;
@@ -54,22 +54,22 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
 
     private ConfigAgent(
             ActorContext<AgentCommand> context,
-            Surroundings around,
+            Dependencies around,
             AgentWork work,
             RevisionStore store,
             Optional<RevisionStore.Stored> onDisk) {
         super(context);
-        this.around = around;
+        this.dependencies = around;
         this.work = work;
         this.store = store;
         this.self = context.messageAdapter(ConfigAgentMessage.class, AgentCommand.Wire::new);
         this.live = onDisk.map(RevisionStore.Stored::mark).orElse(ConfigMark.NONE);
-        this.documents = new HeldDocuments(
+        this.documents = new ConfigChunkServer(
                 live.hash(), onDisk.map(RevisionStore.Stored::text).orElse(""));
     }
 
     static Behavior<AgentCommand> create(
-            Surroundings around, AgentWork work, RevisionStore store, Optional<RevisionStore.Stored> onDisk) {
+            Dependencies around, AgentWork work, RevisionStore store, Optional<RevisionStore.Stored> onDisk) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(AgentCommand.Tick.TICK, Duration.ZERO, TICK);
             return new ConfigAgent(context, around, work, store, onDisk);
@@ -79,7 +79,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     @Override
     public Receive<AgentCommand> createReceive() {
         return newReceiveBuilder()
-                .onMessage(AgentCommand.Wire.class, wire -> then(() -> heard(wire.message())))
+                .onMessage(AgentCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
                 .onMessage(AgentCommand.Offer.class, offer -> then(() -> documents.offer(offer)))
                 .onMessage(AgentCommand.Withdraw.class, withdrawn -> then(() -> documents.withdraw(withdrawn)))
                 .onMessage(AgentCommand.Done.class, done -> then(() -> ended(done)))
@@ -92,12 +92,12 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         return this;
     }
 
-    private void heard(ConfigAgentMessage message) {
+    private void onMessage(ConfigAgentMessage message) {
         if (message instanceof ConfigAgentMessage.Fetch fetch) {
-            documents.handOut(fetch);
+            documents.serve(fetch);
         } else if (message instanceof OfWriter word && word.epoch() >= epoch) {
             if (!working) {
-                obey(word);
+                execute(word);
             } else if (!(word instanceof ConfigAgentMessage.CatchUp || word instanceof ConfigAgentMessage.Current)) {
                 // The latest command of a round wins; advice is resent after the next report.
                 next = Optional.of(word);
@@ -105,7 +105,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         }
     }
 
-    private void obey(OfWriter message) {
+    private void execute(OfWriter message) {
         if (message instanceof ConfigAgentMessage.Lead lead) {
             epoch = lead.epoch();
             report();
@@ -137,14 +137,15 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
 
     private void commit(ConfigAgentMessage.Commit commit) {
         if (candidate.isPresent() && candidateRound == commit.round()) {
-            Held held = candidate.get();
+            StagedRevision held = candidate.get();
             start(
                     work.commit(held),
                     (done, error) -> done == null
                             ? new AgentCommand.CommitFailed(commit, reason(error))
                             : new AgentCommand.Committed(commit, done));
         } else if (committedRound == commit.round()) {
-            commit.replyTo().tell(new ConfigWriterMessage.Committed(commit.epoch(), commit.round(), around.member()));
+            commit.replyTo()
+                    .tell(new ConfigWriterMessage.Committed(commit.epoch(), commit.round(), dependencies.member()));
         }
     }
 
@@ -154,9 +155,9 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
                     work.burn(highest),
                     (nothing, error) -> new AgentCommand.Discarded(error == null ? "" : reason(error)));
         } else if (active == live.number()) {
-            around.board().caughtUp();
+            dependencies.board().caughtUp();
             if (active == 0) {
-                around.proposeInitial().run();
+                dependencies.proposeInitial().run();
             }
         } else if (retryIsDue()) {
             ConfigMark mark = live;
@@ -164,7 +165,8 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         }
     }
 
-    private static AgentCommand.Done caughtUp(ConfigMark mark, @Nullable Held held, @Nullable Throwable error) {
+    private static AgentCommand.Done caughtUp(
+            ConfigMark mark, @Nullable StagedRevision held, @Nullable Throwable error) {
         return held == null ? new AgentCommand.CatchUpFailed(mark, reason(error)) : new AgentCommand.CaughtUp(held);
     }
 
@@ -193,30 +195,30 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         } else if (done instanceof AgentCommand.CommitFailed failed) {
             LOG.error("The revision could not be committed: {}", failed.reason());
         }
-        done.answer(around.member());
-        goOn();
+        done.reply(dependencies.member());
+        resume();
     }
 
-    private void goOn() {
+    private void resume() {
         Optional<OfWriter> waiting = next;
         next = Optional.empty();
-        waiting.filter(message -> message.epoch() >= epoch).ifPresent(this::obey);
+        waiting.filter(message -> message.epoch() >= epoch).ifPresent(this::execute);
         report();
     }
 
-    private void nowLive(Held held) {
+    private void nowLive(StagedRevision held) {
         live = held.mark();
         documents.live(live.hash(), held.configuration().text());
         active = live.number();
-        backoff.end();
+        backoff.reset();
         LOG.debug("Revision {} is live", active);
     }
 
     private void retryLater(AgentCommand.CatchUpFailed failed) {
         long seconds = backoff.failed(System.nanoTime()).toSeconds();
-        String reason =
-                "revision " + failed.mark().number() + " cannot be used on " + around.node() + ": " + failed.reason();
-        if (around.board().failed(reason)) {
+        String reason = "revision " + failed.mark().number() + " cannot be used on " + dependencies.node() + ": "
+                + failed.reason();
+        if (dependencies.board().failed(reason)) {
             LOG.warn("{}; retrying", reason);
         } else {
             LOG.debug("{}; next try in {} s", reason, seconds);
@@ -227,8 +229,8 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         return backoff.isDue(System.nanoTime());
     }
 
-    private Optional<Held> take() {
-        Optional<Held> taken = candidate;
+    private Optional<StagedRevision> take() {
+        Optional<StagedRevision> taken = candidate;
         candidate = Optional.empty();
         return taken;
     }
@@ -236,9 +238,16 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private void report() {
         if (!working) {
             RevisionStore.State state = store.state();
-            around.writer()
+            dependencies
+                    .writer()
                     .tell(new ConfigWriterMessage.Report(
-                            around.member(), around.node(), epoch, live, state.candidate(), state.highest(), self));
+                            dependencies.member(),
+                            dependencies.node(),
+                            epoch,
+                            live,
+                            state.candidate(),
+                            state.highest(),
+                            self));
         }
     }
 
@@ -276,14 +285,14 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         }
 
         /** Resets after a success. */
-        void end() {
+        void reset() {
             wait = FIRST;
             waiting = false;
         }
     }
 
     /** Serves the live and proposed configurations to other nodes in chunks. Owned by one agent. */
-    static final class HeldDocuments {
+    static final class ConfigChunkServer {
         private final Map<String, Offered> offers = new HashMap<>();
         private String liveHash;
         private byte[] live;
@@ -291,7 +300,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
         /** @param times a reference count: a dry run and the real change may run concurrently */
         private record Offered(byte[] bytes, int times) {}
 
-        HeldDocuments(String liveHash, String text) {
+        ConfigChunkServer(String liveHash, String text) {
             this.liveHash = liveHash;
             this.live = text.getBytes(StandardCharsets.UTF_8);
         }
@@ -314,7 +323,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
                     (hash, known) -> known.times() == 1 ? null : new Offered(known.bytes(), known.times() - 1));
         }
 
-        void handOut(ConfigAgentMessage.Fetch fetch) {
+        void serve(ConfigAgentMessage.Fetch fetch) {
             byte[] bytes = bytes(fetch.hash());
             int from = fetch.index() * AgentWork.CHUNK_BYTES;
             int to = Math.min(bytes.length, from + AgentWork.CHUNK_BYTES);

@@ -49,12 +49,12 @@ import org.slf4j.LoggerFactory;
 
 /** This node's part in replicating the configuration: its agent and its proxy to the writer. */
 public final class ConfigControl implements ConfigDesk {
-    /** Time allowed to decide a change. The proposer gets a reply at most {@link #LAST_WORD} later. */
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    /** Time allowed to decide a change. The proposer gets a reply at most {@link #REPLY_GRACE} later. */
+    private static final Duration DECISION_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final Duration PATIENCE_PER_MEBIBYTE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_PER_MEBIBYTE = Duration.ofSeconds(2);
     private static final Duration PATIENCE_PER_CERTIFICATE = Duration.ofMillis(2);
-    private static final Duration LAST_WORD = Duration.ofMillis(800);
+    private static final Duration REPLY_GRACE = Duration.ofMillis(800);
     private static final Duration REPEAT = Duration.ofMillis(500);
     private static final Duration LIST_WAIT = Duration.ofSeconds(5);
     private static final Duration CONFIRM_WAIT = Duration.ofSeconds(1);
@@ -100,13 +100,13 @@ public final class ConfigControl implements ConfigDesk {
         LiveBoard board = new LiveBoard(initial.isPresent());
         for (Map.Entry<String, ConfigMark> kept : store.kept().entrySet()) {
             if (kept.getKey().equals(Long.toString(kept.getValue().number()))) {
-                board.led(kept.getValue().number(), kept.getValue().hash());
+                board.addAncestor(kept.getValue().number(), kept.getValue().hash());
             }
         }
         ActorRef<ConfigWriterMessage> writer =
                 ClusterSingleton.get(system).init(SingletonActor.of(writer(board), "weir-config-writer"));
         InitialDocument proposer = new InitialDocument(board, initial);
-        AgentCommand.Surroundings around = new AgentCommand.Surroundings(
+        AgentCommand.Dependencies around = new AgentCommand.Dependencies(
                 Cluster.get(system).selfMember().uniqueAddress().toString(),
                 nodeName,
                 writer,
@@ -170,7 +170,8 @@ public final class ConfigControl implements ConfigDesk {
                     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
                     String hash = Sha256.hex(bytes);
                     Live before = board.live();
-                    long until = System.nanoTime() + patience(text, document).toNanos();
+                    long until =
+                            System.nanoTime() + decisionTimeout(text, document).toNanos();
                     board.propose(hash, document);
                     agent.tell(new AgentCommand.Offer(hash, bytes));
                     Proposal proposal = new Proposal(hash, dryRun, initial, author, until);
@@ -198,8 +199,9 @@ public final class ConfigControl implements ConfigDesk {
     }
 
     /** The timeout grows with size, because nodes must parse, compile and store the configuration. */
-    private static Duration patience(String text, GatewayConfig document) {
-        return PATIENCE.plus(PATIENCE_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
+    private static Duration decisionTimeout(String text, GatewayConfig document) {
+        return DECISION_TIMEOUT
+                .plus(TIMEOUT_PER_MEBIBYTE.multipliedBy(text.length() >> 20))
                 .plus(PATIENCE_PER_CERTIFICATE.multipliedBy(
                         document.certificates().size()));
     }
@@ -242,7 +244,7 @@ public final class ConfigControl implements ConfigDesk {
                     sent.complete(propose);
                     return propose;
                 },
-                Duration.ofMillis(proposal.leftMillis()).plus(LAST_WORD),
+                Duration.ofMillis(proposal.leftMillis()).plus(REPLY_GRACE),
                 system.scheduler());
         Runnable again = () -> sent.thenAccept(propose -> writer.tell(propose.again(proposal.leftMillis())));
         Cancellable repeating =

@@ -40,7 +40,7 @@ record ConfigRound(
 
         record Abort(List<String> members) implements Action {}
 
-        record Answer(Decided decided) implements Action {}
+        record Reply(Decided decided) implements Action {}
     }
 
     /** The new state and the actions that result from an event. */
@@ -139,7 +139,7 @@ record ConfigRound(
     }
 
     private Action accepted() {
-        return new Action.Answer(new Decided(Verdict.ACCEPTED, mark.number(), mark.base(), "", ""));
+        return new Action.Reply(new Decided(Verdict.ACCEPTED, mark.number(), mark.base(), "", ""));
     }
 
     private Step unavailable(String node, String reason) {
@@ -148,7 +148,7 @@ record ConfigRound(
     }
 
     private Step abort(Decided decided) {
-        return end(List.of(new Action.Abort(List.copyOf(members.keySet())), new Action.Answer(decided)));
+        return end(List.of(new Action.Abort(List.copyOf(members.keySet())), new Action.Reply(decided)));
     }
 
     private Step end(List<Action> actions) {

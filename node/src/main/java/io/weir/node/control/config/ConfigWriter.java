@@ -59,9 +59,9 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     @Override
     public Receive<WriterCommand> createReceive() {
         return newReceiveBuilder()
-                .onMessage(WriterCommand.Wire.class, wire -> then(() -> heard(wire.message())))
-                .onMessageEquals(WriterCommand.Own.MEMBERS_CHANGED, () -> then(this::look))
-                .onMessageEquals(WriterCommand.Own.TICK, () -> then(this::look))
+                .onMessage(WriterCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
+                .onMessageEquals(WriterCommand.Own.MEMBERS_CHANGED, () -> then(this::checkProgress))
+                .onMessageEquals(WriterCommand.Own.TICK, () -> then(this::checkProgress))
                 .build();
     }
 
@@ -70,7 +70,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         return this;
     }
 
-    private void heard(ConfigWriterMessage message) {
+    private void onMessage(ConfigWriterMessage message) {
         if (message instanceof Report report) {
             reported(report);
         } else if (message instanceof Propose propose) {
@@ -82,19 +82,19 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
                             ledger.liveByNode(),
                             ledger.recovered() ? ledger.live().number() : -1));
         } else {
-            answered(message);
+            onReply(message);
         }
     }
 
-    private void answered(ConfigWriterMessage message) {
+    private void onReply(ConfigWriterMessage message) {
         if (message instanceof ConfigWriterMessage.Staged it && isOfRound(it.epoch(), it.round())) {
-            go(running.orElseThrow().staged(it.member()));
+            applyStep(running.orElseThrow().staged(it.member()));
         } else if (message instanceof ConfigWriterMessage.NotStaged it && isOfRound(it.epoch(), it.round())) {
-            go(running.orElseThrow().notStaged(it.member(), it.reason(), it.refused()));
+            applyStep(running.orElseThrow().notStaged(it.member(), it.reason(), it.refused()));
         } else if (message instanceof ConfigWriterMessage.Committed it && isOfRound(it.epoch(), it.round())) {
-            go(running.orElseThrow().committed(it.member()));
+            applyStep(running.orElseThrow().committed(it.member()));
         } else if (message instanceof ConfigWriterMessage.NotCommitted it && isOfRound(it.epoch(), it.round())) {
-            go(running.orElseThrow().notCommitted(it.member(), it.reason()));
+            applyStep(running.orElseThrow().notCommitted(it.member(), it.reason()));
         }
     }
 
@@ -111,11 +111,11 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
             report.agent().tell(new ConfigAgentMessage.Lead(view.epoch()));
             return;
         }
-        ledger.heard(report);
+        ledger.onReport(report);
         if (!ledger.recovered()) {
-            recoverIfHeard();
+            recoverIfAllReported();
         } else if (running.isPresent()) {
-            remind(running.get(), report);
+            resendCommit(running.get(), report);
         } else {
             advise(report);
             nextRound();
@@ -123,19 +123,19 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     }
 
     /** Resends a commit if it or its reply was lost. */
-    private void remind(ConfigRound round, Report report) {
+    private void resendCommit(ConfigRound round, Report report) {
         if (!round.owesCommit(report.member())) {
             return;
         }
         if (report.live().same(round.mark())) {
-            go(round.committed(report.member()));
+            applyStep(round.committed(report.member()));
         } else {
             report.agent().tell(new ConfigAgentMessage.Commit(view.epoch(), rounds, self));
         }
     }
 
-    private void recoverIfHeard() {
-        boolean all = ledger.hasHeard(view.members().keySet());
+    private void recoverIfAllReported() {
+        boolean all = ledger.hasReportsFrom(view.members().keySet());
         if (!ledger.reports().isEmpty() && (all || System.nanoTime() - begun >= COLLECT_NANOS)) {
             ledger.recover();
             ledger.reports().forEach(this::advise);
@@ -152,10 +152,10 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
             Waiting first = proposals.first().get();
             Optional<Decided> atOnce = System.nanoTime() - first.endNanos() > 0
                     ? Optional.of(Proposals.unavailable(ledger.live(), "", "the change timed out in the queue"))
-                    : Proposals.withoutRound(first.propose(), ledger.live()).or(() -> hindrance(first));
+                    : Proposals.withoutRound(first.propose(), ledger.live()).or(() -> blocker(first));
             if (atOnce.isPresent()) {
-                proposals.answerFirst(atOnce.get());
-            } else if (ledger.hasHeard(view.members().keySet())) {
+                proposals.replyToFirst(atOnce.get());
+            } else if (ledger.hasReportsFrom(view.members().keySet())) {
                 roundEnds = Math.min(first.endNanos(), System.nanoTime() + STAGE_NANOS);
                 begin(proposals.begin());
             } else {
@@ -165,7 +165,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     }
 
     /** The reason, if any, why a round cannot start now or soon. */
-    private Optional<Decided> hindrance(Waiting waiting) {
+    private Optional<Decided> blocker(Waiting waiting) {
         boolean late = System.nanoTime() - waiting.sinceNanos() > STAGE_NANOS;
         for (Map.Entry<String, String> member : view.members().entrySet()) {
             if (!view.reachable(member.getKey())) {
@@ -183,7 +183,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         rounds++;
         Map<String, String> members = new TreeMap<>();
         view.members().keySet().forEach(member -> members.put(member, nameOf(member)));
-        go(ConfigRound.start(mark, propose.dryRun(), view.self(), Map.copyOf(members)));
+        applyStep(ConfigRound.start(mark, propose.dryRun(), view.self(), Map.copyOf(members)));
     }
 
     private String nameOf(String member) {
@@ -191,7 +191,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
                 .getOrDefault(member, member));
     }
 
-    private void go(Step step) {
+    private void applyStep(Step step) {
         ConfigRound round = step.round();
         running = Optional.of(round);
         step.actions().forEach(action -> act(round, action));
@@ -210,11 +210,11 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
             tell(it.members(), new ConfigAgentMessage.Commit(epoch, rounds, self));
         } else if (action instanceof Action.Abort it) {
             tell(it.members(), new ConfigAgentMessage.Abort(epoch, false));
-        } else if (action instanceof Action.Answer it) {
+        } else if (action instanceof Action.Reply it) {
             if (it.decided().verdict() == Verdict.ACCEPTED && !round.dryRun()) {
                 ledger.accepted(round.mark(), proposals.underWay().initial());
             }
-            proposals.answerUnderWay(it.decided());
+            proposals.replyToRunning(it.decided());
         }
     }
 
@@ -225,24 +225,24 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     }
 
     /** Checks membership and deadlines. */
-    private void look() {
+    private void checkProgress() {
         view.refresh();
         ledger.keepOnly(view.members().keySet());
         if (!ledger.recovered()) {
-            recoverIfHeard();
+            recoverIfAllReported();
         }
-        running.ifPresent(round -> round.members().keySet().forEach(this::lookAt));
+        running.ifPresent(round -> round.members().keySet().forEach(this::checkMember));
         if (running.isPresent() && System.nanoTime() - roundEnds > 0) {
-            go(running.get().timedOut());
+            applyStep(running.get().timedOut());
         }
         nextRound();
     }
 
-    private void lookAt(String member) {
+    private void checkMember(String member) {
         if (!view.members().containsKey(member)) {
-            running.ifPresent(round -> go(round.removed(member)));
+            running.ifPresent(round -> applyStep(round.removed(member)));
         } else if (!view.reachable(member)) {
-            running.ifPresent(round -> go(round.unreachable(member)));
+            running.ifPresent(round -> applyStep(round.unreachable(member)));
         }
     }
 

@@ -38,7 +38,7 @@ final class Ledger {
         this.hashes = hashes;
     }
 
-    void heard(Report report) {
+    void onReport(Report report) {
         reports.put(report.member(), report);
     }
 
@@ -47,7 +47,7 @@ final class Ledger {
         reports.keySet().removeIf(member -> !members.contains(member));
     }
 
-    boolean hasHeard(Collection<String> members) {
+    boolean hasReportsFrom(Collection<String> members) {
         return reports.keySet().containsAll(members);
     }
 

@@ -28,7 +28,7 @@ final class LiveBoard {
     void activated(ConfigDesk.Live next) {
         live = next;
         failure = "";
-        led(next.revision(), next.hash());
+        addAncestor(next.revision(), next.hash());
     }
 
     /** Caches a local proposal, so that staging it here needs no second parse. */
@@ -45,7 +45,7 @@ final class LiveBoard {
     }
 
     /** Records the live revision or one of its ancestors. */
-    void led(long revision, String hash) {
+    void addAncestor(long revision, String hash) {
         hashes.put(revision, hash);
     }
 

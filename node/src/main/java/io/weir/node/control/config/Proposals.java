@@ -25,10 +25,10 @@ final class Proposals {
     private static final int MAX_REMEMBERED = 64;
 
     /** For nodes of release 0.1.0, which send no timeout and wait for a minute. */
-    private static final long UNTOLD_PATIENCE_NANOS = 50_000_000_000L;
+    private static final long LEGACY_TIMEOUT_NANOS = 50_000_000_000L;
 
     private final Queue<Waiting> queue = new ArrayDeque<>();
-    private final Set<Asker> answered = new LinkedHashSet<>();
+    private final Set<Proposer> completed = new LinkedHashSet<>();
     private Optional<Propose> underWay = Optional.empty();
 
     /** @param sinceNanos when this writer first received it */
@@ -36,7 +36,7 @@ final class Proposals {
         /** When the proposer stops waiting. */
         long endNanos() {
             long patience = propose.patienceMillis();
-            return sinceNanos + (patience > 0 ? patience * 1_000_000 : UNTOLD_PATIENCE_NANOS);
+            return sinceNanos + (patience > 0 ? patience * 1_000_000 : LEGACY_TIMEOUT_NANOS);
         }
     }
 
@@ -44,9 +44,9 @@ final class Proposals {
      * Identifies a proposer. A restarted node reuses its reply addresses, so the source actor's identity is needed to
      * distinguish them.
      */
-    private record Asker(ActorRef<Decided> replyTo, ActorRef<ConfigAgentMessage> source) {
-        static Asker of(Propose propose) {
-            return new Asker(propose.replyTo(), propose.source());
+    private record Proposer(ActorRef<Decided> replyTo, ActorRef<ConfigAgentMessage> source) {
+        static Proposer of(Propose propose) {
+            return new Proposer(propose.replyTo(), propose.source());
         }
     }
 
@@ -56,17 +56,17 @@ final class Proposals {
             return;
         }
         if (queue.size() >= MAX_QUEUED) {
-            answer(propose, unavailable(live, "", "too many changes are waiting"));
+            reply(propose, unavailable(live, "", "too many changes are waiting"));
         } else {
             queue.add(new Waiting(propose, nowNanos));
         }
     }
 
     private boolean isKnown(Propose propose) {
-        Asker asker = Asker.of(propose);
-        return answered.contains(asker)
-                || underWay.filter(it -> Asker.of(it).equals(asker)).isPresent()
-                || queue.stream().anyMatch(it -> Asker.of(it.propose()).equals(asker));
+        Proposer asker = Proposer.of(propose);
+        return completed.contains(asker)
+                || underWay.filter(it -> Proposer.of(it).equals(asker)).isPresent()
+                || queue.stream().anyMatch(it -> Proposer.of(it.propose()).equals(asker));
     }
 
     /** The head of the queue. */
@@ -85,19 +85,19 @@ final class Proposals {
         return underWay.orElseThrow();
     }
 
-    void answerFirst(Decided decided) {
-        answer(queue.remove().propose(), decided);
+    void replyToFirst(Decided decided) {
+        reply(queue.remove().propose(), decided);
     }
 
-    void answerUnderWay(Decided decided) {
-        answer(underWay(), decided);
+    void replyToRunning(Decided decided) {
+        reply(underWay(), decided);
         underWay = Optional.empty();
     }
 
-    private void answer(Propose propose, Decided decided) {
-        answered.add(Asker.of(propose));
-        if (answered.size() > MAX_REMEMBERED) {
-            answered.remove(answered.iterator().next());
+    private void reply(Propose propose, Decided decided) {
+        completed.add(Proposer.of(propose));
+        if (completed.size() > MAX_REMEMBERED) {
+            completed.remove(completed.iterator().next());
         }
         propose.replyTo().tell(decided);
     }

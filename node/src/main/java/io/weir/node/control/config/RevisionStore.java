@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RevisionStore {
     /** Older revisions are deleted. */
-    static final int KEPT = 20;
+    static final int MAX_REVISIONS = 20;
 
     private static final int HASH_CHARACTERS = 64;
 
@@ -198,7 +198,7 @@ final class RevisionStore {
             }
         }
         old.sort(Comparator.comparingLong(RevisionStore::number));
-        for (Path file : old.subList(0, Math.max(0, old.size() - KEPT + 1))) {
+        for (Path file : old.subList(0, Math.max(0, old.size() - MAX_REVISIONS + 1))) {
             Files.deleteIfExists(file);
         }
     }
@@ -251,8 +251,8 @@ final class RevisionStore {
     }
 
     /** Determines which of a node's revisions are ancestors of the live one. Pure. */
-    static final class History {
-        private History() {}
+    static final class RevisionHistory {
+        private RevisionHistory() {}
 
         /**
          * Returns the revisions newest first.

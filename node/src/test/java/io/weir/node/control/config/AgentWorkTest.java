@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.control.config.ConfigAgent.HeldDocuments;
+import io.weir.node.control.config.ConfigAgent.ConfigChunkServer;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.hash.Sha256;
@@ -80,7 +80,7 @@ class AgentWorkTest {
 
     @Test
     void theFormerCandidateIsGivenBackBeforeTheNextIsStaged() {
-        AgentWork.Held former = work.prepare(MARK, source(), Optional.empty())
+        AgentWork.StagedRevision former = work.prepare(MARK, source(), Optional.empty())
                 .toCompletableFuture()
                 .orTimeout(30, TimeUnit.SECONDS)
                 .join();
@@ -99,9 +99,9 @@ class AgentWorkTest {
     }
 
     private static ActorRef<ConfigAgentMessage> source() {
-        HeldDocuments documents = new HeldDocuments(MARK.hash(), TEXT);
+        ConfigChunkServer documents = new ConfigChunkServer(MARK.hash(), TEXT);
         return KIT.spawn(Behaviors.receiveMessage(message -> {
-            documents.handOut((ConfigAgentMessage.Fetch) message);
+            documents.serve((ConfigAgentMessage.Fetch) message);
             return Behaviors.same();
         }));
     }

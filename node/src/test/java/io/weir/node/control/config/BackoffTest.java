@@ -27,7 +27,7 @@ class BackoffTest {
         assertThat(backoff.isDue(now + wait - 1)).isFalse();
         assertThat(backoff.isDue(now + wait)).isTrue();
         backoff.failed(now);
-        backoff.end();
+        backoff.reset();
         assertThat(backoff.isDue(now)).isTrue();
         assertThat(backoff.failed(now)).isEqualTo(Duration.ofSeconds(1));
     }

@@ -79,6 +79,6 @@ class ConfigRoundTest {
     private static Verdict verdict(Step step) {
         assertThat(step.round().phase()).isEqualTo(Phase.ENDED);
         Action last = step.actions().get(step.actions().size() - 1);
-        return ((Action.Answer) last).decided().verdict();
+        return ((Action.Reply) last).decided().verdict();
     }
 }

@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.control.config.ConfigAgent.HeldDocuments;
+import io.weir.node.control.config.ConfigAgent.ConfigChunkServer;
 import io.weir.protocol.cluster.ConfigAgentMessage.Chunk;
 import io.weir.protocol.cluster.ConfigAgentMessage.Fetch;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +10,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
 class HeldDocumentsTest {
-    private final HeldDocuments documents = new HeldDocuments("live", "{\"live\":1}");
+    private final ConfigChunkServer documents = new ConfigChunkServer("live", "{\"live\":1}");
 
     @Test
     void theLiveDocumentAndOffersAreHandedOut() {
@@ -53,7 +53,7 @@ class HeldDocumentsTest {
 
     private Chunk fetch(String hash, int index) {
         TestInbox<Chunk> inbox = TestInbox.create();
-        documents.handOut(new Fetch(hash, index, inbox.getRef()));
+        documents.serve(new Fetch(hash, index, inbox.getRef()));
         return inbox.receiveMessage();
     }
 

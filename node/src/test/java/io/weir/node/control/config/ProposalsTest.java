@@ -53,7 +53,7 @@ class ProposalsTest {
         assertThat(proposals.begin()).isEqualTo(propose);
         proposals.add(propose.again(1), 2, LIVE);
         assertThat(proposals.first()).as("it is under way").isEmpty();
-        proposals.answerUnderWay(new Decided(Verdict.ACCEPTED, 6, 5, "", ""));
+        proposals.replyToRunning(new Decided(Verdict.ACCEPTED, 6, 5, "", ""));
         proposals.add(propose.again(1), 3, LIVE);
         assertThat(proposals.first()).as("it was answered").isEmpty();
         assertThat(answers.getAllReceived()).hasSize(1);
@@ -64,7 +64,7 @@ class ProposalsTest {
     void aNodeThatHasStartedAgainIsHeard() {
         proposals.add(propose("f", 5), 0, LIVE);
         proposals.begin();
-        proposals.answerUnderWay(new Decided(Verdict.ACCEPTED, 6, 5, "", ""));
+        proposals.replyToRunning(new Decided(Verdict.ACCEPTED, 6, 5, "", ""));
         TestInbox<ConfigAgentMessage> restarted = TestInbox.create();
 
         proposals.add(
