@@ -21,7 +21,7 @@ sealed interface AgentCommand {
         default void reply(String member) {}
     }
 
-    record Prepared(ConfigAgentMessage.Prepare request, AgentWork.StagedRevision held) implements Done {
+    record Prepared(ConfigAgentMessage.Prepare request, ConfigAgentTasks.StagedRevision held) implements Done {
         @Override
         public void reply(String member) {
             request.replyTo().tell(new ConfigWriterMessage.Staged(request.epoch(), request.round(), member));
@@ -36,7 +36,7 @@ sealed interface AgentCommand {
         }
     }
 
-    record Committed(ConfigAgentMessage.Commit request, AgentWork.StagedRevision held) implements Done {
+    record Committed(ConfigAgentMessage.Commit request, ConfigAgentTasks.StagedRevision held) implements Done {
         @Override
         public void reply(String member) {
             request.replyTo().tell(new ConfigWriterMessage.Committed(request.epoch(), request.round(), member));
@@ -52,7 +52,7 @@ sealed interface AgentCommand {
     }
 
     /** This node has activated the cluster's live revision. */
-    record CaughtUp(AgentWork.StagedRevision held) implements Done {}
+    record CaughtUp(ConfigAgentTasks.StagedRevision held) implements Done {}
 
     record CatchUpFailed(ConfigMark mark, String reason) implements Done {}
 

@@ -1,7 +1,7 @@
 package io.weir.node.control.config;
 
 import io.weir.node.control.config.AgentCommand.Dependencies;
-import io.weir.node.control.config.AgentWork.StagedRevision;
+import io.weir.node.control.config.ConfigAgentTasks.StagedRevision;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigAgentMessage.OfWriter;
@@ -38,7 +38,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigAgent.class);
 
     private final Dependencies dependencies;
-    private final AgentWork work;
+    private final ConfigAgentTasks work;
     private final RevisionStore store;
     private final ActorRef<ConfigAgentMessage> self;
     private final ConfigChunkServer documents;
@@ -55,7 +55,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     private ConfigAgent(
             ActorContext<AgentCommand> context,
             Dependencies around,
-            AgentWork work,
+            ConfigAgentTasks work,
             RevisionStore store,
             Optional<RevisionStore.Stored> onDisk) {
         super(context);
@@ -69,7 +69,7 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
     }
 
     static Behavior<AgentCommand> create(
-            Dependencies around, AgentWork work, RevisionStore store, Optional<RevisionStore.Stored> onDisk) {
+            Dependencies around, ConfigAgentTasks work, RevisionStore store, Optional<RevisionStore.Stored> onDisk) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(AgentCommand.Tick.TICK, Duration.ZERO, TICK);
             return new ConfigAgent(context, around, work, store, onDisk);
@@ -325,9 +325,9 @@ final class ConfigAgent extends AbstractBehavior<AgentCommand> {
 
         void serve(ConfigAgentMessage.Fetch fetch) {
             byte[] bytes = bytes(fetch.hash());
-            int from = fetch.index() * AgentWork.CHUNK_BYTES;
-            int to = Math.min(bytes.length, from + AgentWork.CHUNK_BYTES);
-            int count = (bytes.length + AgentWork.CHUNK_BYTES - 1) / AgentWork.CHUNK_BYTES;
+            int from = fetch.index() * ConfigAgentTasks.CHUNK_BYTES;
+            int to = Math.min(bytes.length, from + ConfigAgentTasks.CHUNK_BYTES);
+            int count = (bytes.length + ConfigAgentTasks.CHUNK_BYTES - 1) / ConfigAgentTasks.CHUNK_BYTES;
             byte[] part = from >= 0 && from < to ? Arrays.copyOfRange(bytes, from, to) : new byte[0];
             fetch.replyTo().tell(new ConfigAgentMessage.Chunk(fetch.hash(), fetch.index(), count, part));
         }

@@ -66,7 +66,7 @@ public final class ConfigControl implements ConfigDesk {
     private final ActorRef<ConfigWriterMessage> writer;
     private final ActorRef<AgentCommand> agent;
     private final ActorRef<ConfigAgentMessage> source;
-    private final AgentWork work;
+    private final ConfigAgentTasks work;
 
     private ConfigControl(ActorSystem<?> system, Parts parts) {
         this.system = system;
@@ -83,7 +83,7 @@ public final class ConfigControl implements ConfigDesk {
             ActorRef<ConfigWriterMessage> writer,
             ActorRef<AgentCommand> agent,
             ActorRef<ConfigAgentMessage> source,
-            AgentWork work) {}
+            ConfigAgentTasks work) {}
 
     /**
      * Starts the agent, and the writer if this member hosts it. Blocks on disk reads.
@@ -112,7 +112,7 @@ public final class ConfigControl implements ConfigDesk {
                 writer,
                 board,
                 proposer::propose);
-        AgentWork work = new AgentWork(system, store, stager, board);
+        ConfigAgentTasks work = new ConfigAgentTasks(system, store, stager, board);
         ActorRef<AgentCommand> agent =
                 system.systemActorOf(ConfigAgent.create(around, work, store, onDisk), "weir-config", Props.empty());
         ActorRef<ConfigAgentMessage> source = system.systemActorOf(forward(agent), "weir-config-source", Props.empty());

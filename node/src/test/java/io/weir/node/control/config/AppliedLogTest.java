@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
-import io.weir.node.control.config.AgentWork.AppliedLog;
+import io.weir.node.control.config.ConfigAgentTasks.AppliedLog;
 import io.weir.node.state.ConfigDesk;
 import io.weir.protocol.cluster.ConfigMark;
 import java.util.stream.Collectors;

@@ -35,7 +35,7 @@ class HeldDocumentsTest {
 
     @Test
     void aLargeDocumentHasPartsThatMakeItUp() {
-        String large = "x".repeat(2 * AgentWork.CHUNK_BYTES + 1);
+        String large = "x".repeat(2 * ConfigAgentTasks.CHUNK_BYTES + 1);
         documents.live("large", large);
         assertThat(fetch("large", 0).count()).isEqualTo(3);
         assertThat(handedOut("large")).isEqualTo(large);

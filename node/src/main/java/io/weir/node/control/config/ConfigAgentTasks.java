@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * The agent's background tasks: fetching, parsing, staging and persisting. The agent runs one at a time, so the store
  * has a single user.
  */
-final class AgentWork {
-    private static final Logger LOG = LoggerFactory.getLogger(AgentWork.class);
+final class ConfigAgentTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigAgentTasks.class);
 
     /** Artery's frame is 256 KiB. */
     static final int CHUNK_BYTES = 48 * 1024;
@@ -58,12 +58,12 @@ final class AgentWork {
     /** A parsed and staged revision. */
     record StagedRevision(ConfigMark mark, Configuration configuration, MemoryEstimate need, Stager.Staged staged) {}
 
-    AgentWork(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board) {
+    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board) {
         this(system, store, stager, board, Runtime.getRuntime().maxMemory());
     }
 
     /** @param heapBytes the maximum heap size */
-    AgentWork(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board, long heapBytes) {
+    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board, long heapBytes) {
         this.heapBytes = heapBytes;
         this.system = system;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AgentWorkTest {
+class ConfigAgentTasksTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final String TEXT = "weir: 1 # no more\n";
     private static final ConfigMark MARK = new ConfigMark(5, Sha256.hex(TEXT), 4, "d", 0, "test");
@@ -31,7 +31,7 @@ class AgentWorkTest {
 
     private final FakeStager stager = new FakeStager();
     private final LiveBoard board = new LiveBoard(false);
-    private AgentWork work;
+    private ConfigAgentTasks work;
 
     @AfterAll
     static void stop() {
@@ -40,7 +40,7 @@ class AgentWorkTest {
 
     @BeforeEach
     void open() throws IOException {
-        work = new AgentWork(KIT.system(), RevisionStore.open(directory), stager, board);
+        work = new ConfigAgentTasks(KIT.system(), RevisionStore.open(directory), stager, board);
     }
 
     @Test
@@ -54,7 +54,8 @@ class AgentWorkTest {
 
     @Test
     void aConfigurationThatNeedsMoreThanTheHeapIsRefusedBeforeItIsStaged() throws IOException {
-        AgentWork small = new AgentWork(KIT.system(), RevisionStore.open(directory), stager, board, 1 << 20);
+        ConfigAgentTasks small =
+                new ConfigAgentTasks(KIT.system(), RevisionStore.open(directory), stager, board, 1 << 20);
         assertThat(failure(small.prepare(MARK, source(), Optional.empty())))
                 .contains("this node has 1 MiB")
                 .contains("-Xmx");
@@ -80,7 +81,7 @@ class AgentWorkTest {
 
     @Test
     void theFormerCandidateIsGivenBackBeforeTheNextIsStaged() {
-        AgentWork.StagedRevision former = work.prepare(MARK, source(), Optional.empty())
+        ConfigAgentTasks.StagedRevision former = work.prepare(MARK, source(), Optional.empty())
                 .toCompletableFuture()
                 .orTimeout(30, TimeUnit.SECONDS)
                 .join();
