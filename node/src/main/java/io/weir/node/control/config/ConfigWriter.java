@@ -40,7 +40,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
 
     private final WriterView view;
     private final ActorRef<ConfigWriterMessage> self;
-    private final Ledger ledger;
+    private final RevisionLedger ledger;
     private final Proposals proposals = new Proposals();
     private final long begun = System.nanoTime();
     private long rounds;
@@ -51,7 +51,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     /** @param hashes of the ancestors of this node's live revision */
     ConfigWriter(ActorContext<WriterCommand> context, WriterView view, LongFunction<String> hashes) {
         super(context);
-        this.ledger = new Ledger(hashes);
+        this.ledger = new RevisionLedger(hashes);
         this.view = view;
         this.self = context.messageAdapter(ConfigWriterMessage.class, WriterCommand.Wire::new);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.control.config.ConfigRound.Action;
 import io.weir.node.control.config.ConfigRound.Phase;
 import io.weir.node.control.config.ConfigRound.Step;
-import io.weir.node.control.config.Ledger.Recovery;
+import io.weir.node.control.config.RevisionLedger.Recovery;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage.Report;
 import io.weir.protocol.cluster.ConfigWriterMessage.Verdict;

@@ -2,8 +2,8 @@ package io.weir.node.control.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.control.config.Ledger.Recovery;
-import io.weir.node.control.config.Ledger.Recovery.Advice;
+import io.weir.node.control.config.RevisionLedger.Recovery;
+import io.weir.node.control.config.RevisionLedger.Recovery.Advice;
 import io.weir.protocol.cluster.ConfigMark;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The writer's record of the live revision, the used numbers and each member's stored state. Confined to one writer. */
-final class Ledger {
-    private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
+final class RevisionLedger {
+    private static final Logger LOG = LoggerFactory.getLogger(RevisionLedger.class);
 
     private final LongFunction<String> hashes;
     private final Map<String, Report> reports = new HashMap<>();
@@ -34,7 +34,7 @@ final class Ledger {
     private long lastNumber;
 
     /** @param hashes of the live revision's ancestors, by number; empty if unknown */
-    Ledger(LongFunction<String> hashes) {
+    RevisionLedger(LongFunction<String> hashes) {
         this.hashes = hashes;
     }
 
