@@ -68,6 +68,6 @@ sealed interface AgentCommand {
             String member,
             String node,
             ActorRef<ConfigWriterMessage> writer,
-            LiveBoard board,
+            LiveConfigState board,
             Runnable proposeInitial) {}
 }

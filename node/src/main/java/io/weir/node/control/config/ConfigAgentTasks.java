@@ -50,7 +50,7 @@ final class ConfigAgentTasks {
     private final Executor blocking;
     private final RevisionStore store;
     private final Stager stager;
-    private final LiveBoard board;
+    private final LiveConfigState board;
     private final long heapBytes;
     private final RevisionReader reader = new RevisionReader();
     private volatile MemoryEstimate liveNeed = MemoryEstimate.NONE;
@@ -58,12 +58,12 @@ final class ConfigAgentTasks {
     /** A parsed and staged revision. */
     record StagedRevision(ConfigMark mark, Configuration configuration, MemoryEstimate need, Stager.Staged staged) {}
 
-    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board) {
+    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState board) {
         this(system, store, stager, board, Runtime.getRuntime().maxMemory());
     }
 
     /** @param heapBytes the maximum heap size */
-    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveBoard board, long heapBytes) {
+    ConfigAgentTasks(ActorSystem<?> system, RevisionStore store, Stager stager, LiveConfigState board, long heapBytes) {
         this.heapBytes = heapBytes;
         this.system = system;
         this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());

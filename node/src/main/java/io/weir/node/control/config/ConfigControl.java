@@ -62,7 +62,7 @@ public final class ConfigControl implements ConfigDesk {
 
     private final ActorSystem<?> system;
     private final Executor blocking;
-    private final LiveBoard board;
+    private final LiveConfigState board;
     private final ActorRef<ConfigWriterMessage> writer;
     private final ActorRef<AgentCommand> agent;
     private final ActorRef<ConfigAgentMessage> source;
@@ -79,7 +79,7 @@ public final class ConfigControl implements ConfigDesk {
     }
 
     private record Parts(
-            LiveBoard board,
+            LiveConfigState board,
             ActorRef<ConfigWriterMessage> writer,
             ActorRef<AgentCommand> agent,
             ActorRef<ConfigAgentMessage> source,
@@ -97,7 +97,7 @@ public final class ConfigControl implements ConfigDesk {
             throws IOException {
         RevisionStore store = RevisionStore.open(dataDir.resolve("config"));
         Optional<RevisionStore.Stored> onDisk = store.live();
-        LiveBoard board = new LiveBoard(initial.isPresent());
+        LiveConfigState board = new LiveConfigState(initial.isPresent());
         for (Map.Entry<String, ConfigMark> kept : store.kept().entrySet()) {
             if (kept.getKey().equals(Long.toString(kept.getValue().number()))) {
                 board.addAncestor(kept.getValue().number(), kept.getValue().hash());
@@ -121,7 +121,7 @@ public final class ConfigControl implements ConfigDesk {
         return control;
     }
 
-    private static Behavior<ConfigWriterMessage> writer(LiveBoard board) {
+    private static Behavior<ConfigWriterMessage> writer(LiveConfigState board) {
         AtomicLong restarts = new AtomicLong();
         return Behaviors.setup(context -> {
             Behavior<WriterCommand> inner = Behaviors.setup(own -> Behaviors.withTimers(timers -> {
@@ -319,12 +319,12 @@ public final class ConfigControl implements ConfigDesk {
 
     /** Proposes the node's own configuration while the cluster has none. The first proposal wins. */
     private static final class InitialDocument {
-        private final LiveBoard board;
+        private final LiveConfigState board;
         private final Optional<Configuration> document;
         private final CompletableFuture<ConfigControl> desk = new CompletableFuture<>();
         private final AtomicBoolean underWay = new AtomicBoolean();
 
-        InitialDocument(LiveBoard board, Optional<Configuration> document) {
+        InitialDocument(LiveConfigState board, Optional<Configuration> document) {
             this.board = board;
             this.document = document;
         }

@@ -30,7 +30,7 @@ class ConfigAgentTasksTest {
     private Path directory;
 
     private final FakeStager stager = new FakeStager();
-    private final LiveBoard board = new LiveBoard(false);
+    private final LiveConfigState board = new LiveConfigState(false);
     private ConfigAgentTasks work;
 
     @AfterAll

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** This node's live configuration. Readable from any thread, written only by the agent. */
-final class LiveBoard {
+final class LiveConfigState {
     private volatile ConfigDesk.Live live = new ConfigDesk.Live(0, "", Configuration.EMPTY);
     private final Map<Long, String> hashes = new ConcurrentHashMap<>();
     private final Map<String, GatewayConfig> proposed = new ConcurrentHashMap<>();
@@ -17,7 +17,7 @@ final class LiveBoard {
     private volatile String failure = "";
 
     /** @param awaitsInitial the node has a configuration to propose if the cluster has none */
-    LiveBoard(boolean awaitsInitial) {
+    LiveConfigState(boolean awaitsInitial) {
         this.awaitsInitial = awaitsInitial;
     }
 
