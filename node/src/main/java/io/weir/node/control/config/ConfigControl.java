@@ -259,7 +259,7 @@ public final class ConfigControl implements ConfigDesk {
             case STALE -> new Outcome.Stale(decided.revision());
             case REFUSED -> new Outcome.Refused(decided.node(), decided.reason());
             case UNAVAILABLE ->
-                decided.base() == Proposals.UNKNOWN
+                decided.base() == ProposalQueue.UNKNOWN
                         ? new Outcome.Unknown(before.revision(), decided.reason())
                         : new Outcome.Unavailable(decided.reason());
         };

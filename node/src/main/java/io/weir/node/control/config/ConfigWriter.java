@@ -2,7 +2,7 @@ package io.weir.node.control.config;
 
 import io.weir.node.control.config.ConfigRound.Action;
 import io.weir.node.control.config.ConfigRound.Step;
-import io.weir.node.control.config.Proposals.Waiting;
+import io.weir.node.control.config.ProposalQueue.Waiting;
 import io.weir.protocol.cluster.ConfigAgentMessage;
 import io.weir.protocol.cluster.ConfigMark;
 import io.weir.protocol.cluster.ConfigWriterMessage;
@@ -41,7 +41,7 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
     private final WriterView view;
     private final ActorRef<ConfigWriterMessage> self;
     private final RevisionLedger ledger;
-    private final Proposals proposals = new Proposals();
+    private final ProposalQueue proposals = new ProposalQueue();
     private final long begun = System.nanoTime();
     private long rounds;
     private Optional<ConfigRound> running = Optional.empty();
@@ -151,8 +151,8 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         while (ledger.recovered() && running.isEmpty() && proposals.first().isPresent()) {
             Waiting first = proposals.first().get();
             Optional<Decided> atOnce = System.nanoTime() - first.endNanos() > 0
-                    ? Optional.of(Proposals.unavailable(ledger.live(), "", "the change timed out in the queue"))
-                    : Proposals.withoutRound(first.propose(), ledger.live()).or(() -> blocker(first));
+                    ? Optional.of(ProposalQueue.unavailable(ledger.live(), "", "the change timed out in the queue"))
+                    : ProposalQueue.withoutRound(first.propose(), ledger.live()).or(() -> blocker(first));
             if (atOnce.isPresent()) {
                 proposals.replyToFirst(atOnce.get());
             } else if (ledger.hasReportsFrom(view.members().keySet())) {
@@ -169,10 +169,11 @@ final class ConfigWriter extends AbstractBehavior<WriterCommand> {
         boolean late = System.nanoTime() - waiting.sinceNanos() > STAGE_NANOS;
         for (Map.Entry<String, String> member : view.members().entrySet()) {
             if (!view.reachable(member.getKey())) {
-                return Optional.of(Proposals.unavailable(ledger.live(), nameOf(member.getKey()), "cannot be reached"));
+                return Optional.of(
+                        ProposalQueue.unavailable(ledger.live(), nameOf(member.getKey()), "cannot be reached"));
             }
             if (late && ledger.report(member.getKey()).isEmpty()) {
-                return Optional.of(Proposals.unavailable(ledger.live(), member.getValue(), "has not reported yet"));
+                return Optional.of(ProposalQueue.unavailable(ledger.live(), member.getValue(), "has not reported yet"));
             }
         }
         return Optional.empty();

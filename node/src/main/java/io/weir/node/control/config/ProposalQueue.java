@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Queued, running and recently completed proposals. Completed ones are kept to detect duplicates, since proposers
  * resend in case the writer died. Confined to one writer.
  */
-final class Proposals {
+final class ProposalQueue {
     static final int MAX_QUEUED = 16;
 
     /** Used as the previous revision when it is unknown whether the change was applied. */

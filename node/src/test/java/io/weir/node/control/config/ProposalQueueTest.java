@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ProposalsTest {
+class ProposalQueueTest {
     /** Revision 5 with document e is live, made from revision 4 with document d. */
     private static final ConfigMark LIVE = new ConfigMark(5, "e", 4, "d", 0, "test");
 
     private final TestInbox<Decided> answers = TestInbox.create();
     private final TestInbox<ConfigAgentMessage> source = TestInbox.create();
-    private final Proposals proposals = new Proposals();
+    private final ProposalQueue proposals = new ProposalQueue();
 
     @ParameterizedTest(name = "{0} from {1}, repeated {2}: {3}, as {4}")
     @CsvSource({
@@ -39,7 +39,7 @@ class ProposalsTest {
     void whatFollowsFromTheLiveRevisionAlone(
             String document, long ifMatch, boolean repeated, String expected, String reason) {
         Propose propose = propose(document, ifMatch);
-        String verdict = Proposals.withoutRound(repeated ? propose.again(1) : propose, LIVE)
+        String verdict = ProposalQueue.withoutRound(repeated ? propose.again(1) : propose, LIVE)
                 .map(decided -> decided.verdict().name())
                 .orElse("ROUND");
         assertThat(verdict).as(reason).isEqualTo(expected);
@@ -84,7 +84,7 @@ class ProposalsTest {
     @Test
     void proposalsHaveTheirTurnInTheOrderInWhichTheyCame() {
         List<Propose> all = new ArrayList<>();
-        for (int i = 0; i < Proposals.MAX_QUEUED; i++) {
+        for (int i = 0; i < ProposalQueue.MAX_QUEUED; i++) {
             TestInbox<Decided> proposer = TestInbox.create();
             all.add(new Propose("f" + i, 5, false, false, false, "test", 0, source.getRef(), proposer.getRef()));
         }
