@@ -38,10 +38,10 @@ public final class ClusterHealth implements HealthDesk {
     /** Those of {@link #MONITORS} that understand {@link HealthMessage.NodeHealthPart}. */
     static final ServiceKey<HealthMessage> PART_MONITORS = ServiceKey.create(HealthMessage.class, "weir-health-parts");
 
-    private final HealthBoard board;
+    private final HealthResults board;
     private final Drains drains;
 
-    private ClusterHealth(HealthBoard board, Drains drains) {
+    private ClusterHealth(HealthResults board, Drains drains) {
         this.board = board;
         this.drains = drains;
     }
@@ -58,7 +58,7 @@ public final class ClusterHealth implements HealthDesk {
             Probes probes,
             Observations observations,
             Consumer<EndpointStatus> returning) {
-        HealthBoard board = new HealthBoard();
+        HealthResults board = new HealthResults();
         HealthPorts ports = new HealthPorts(nodeName, probes, observations, returning);
         ActorRef<HealthCommand> monitor = system.systemActorOf(monitor(ports, board), "weir-health", Props.empty());
         snapshots.onActivate(snapshot -> monitor.tell(new HealthCommand.SnapshotActivated(snapshot)));
@@ -67,7 +67,7 @@ public final class ClusterHealth implements HealthDesk {
         return new ClusterHealth(board, drains);
     }
 
-    private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthBoard board) {
+    private static Behavior<HealthCommand> monitor(HealthPorts ports, HealthResults board) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             // An actor of its own: the receptionist cannot watch one actor both as a service and as a subscriber.
             ActorRef<HealthMessage> wire = context.spawn(forward(context.getSelf()), "wire");

@@ -48,7 +48,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private static final int REPEAT_EVERY_TICKS = 10;
 
     private final HealthPorts ports;
-    private final HealthBoard board;
+    private final HealthResults board;
     private final String self;
     private final Map<String, WatchedEndpoint> watched = new TreeMap<>();
     private final Map<String, NodeHealth> observed = new HashMap<>();
@@ -68,7 +68,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private long ticks;
 
     HealthMonitor(
-            ActorContext<HealthCommand> context, HealthPorts ports, HealthBoard board, ActorRef<HealthMessage> own) {
+            ActorContext<HealthCommand> context, HealthPorts ports, HealthResults board, ActorRef<HealthMessage> own) {
         super(context);
         this.ports = ports;
         this.board = board;

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** The monitor's latest results. Readable from any thread, written only by the monitor. */
-final class HealthBoard {
+final class HealthResults {
     /** Extracts the address from {@code UniqueAddress(pekko://weir@10.0.0.1:7400,123)}. */
     private static final Pattern ADDRESS = Pattern.compile("^.*@([^,]*),.*$");
 
