@@ -27,7 +27,7 @@ final class EndpointLog {
     }
 
     /** @param verdicts all of them, by {@code upstream/endpoint} */
-    void look(Map<String, Verdict> verdicts, long nowNanos) {
+    void update(Map<String, Verdict> verdicts, long nowNanos) {
         downSince.keySet().retainAll(verdicts.keySet());
         verdicts.forEach((key, verdict) -> {
             Long since = downSince.get(key);

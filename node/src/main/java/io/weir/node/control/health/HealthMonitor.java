@@ -61,7 +61,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private Set<String> live;
     private Set<String> drained = Set.of();
     private Snapshot snapshot = Snapshot.EMPTY;
-    private Map<String, Report> told = Map.of();
+    private Map<String, Report> lastSent = Map.of();
     private boolean observationsChanged;
     private boolean concluding;
     private long version;
@@ -84,8 +84,8 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     @Override
     public Receive<HealthCommand> createReceive() {
         return newReceiveBuilder()
-                .onMessage(HealthCommand.Wire.class, wire -> then(() -> heard(wire.message())))
-                .onMessage(HealthCommand.Peers.class, found -> then(() -> meet(found)))
+                .onMessage(HealthCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
+                .onMessage(HealthCommand.Peers.class, found -> then(() -> onPeers(found)))
                 .onMessage(HealthCommand.MembersChanged.class, changed -> then(this::membersChanged))
                 .onMessage(HealthCommand.SnapshotActivated.class, active -> then(() -> watch(active.snapshot())))
                 .onMessage(HealthCommand.Observed.class, seen -> then(() -> observed(seen.observations())))
@@ -115,18 +115,18 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 changing(endpoint, endpoint::endEjection);
             }
         }
-        probeWhatIsDue(now);
+        startDueProbes(now);
         ActorRef<HealthCommand> me = getContext().getSelf();
         ports.observations().collect(seen -> me.tell(new HealthCommand.Observed(seen)));
         if (ticks % LOAD_EVERY_TICKS == 0) {
-            tellLoad();
+            broadcastLoad();
         }
         if (ticks % REPEAT_EVERY_TICKS == 0) {
-            tellHealth();
+            broadcastHealth();
         }
     }
 
-    private void probeWhatIsDue(long nowNanos) {
+    private void startDueProbes(long nowNanos) {
         ActorRef<HealthCommand> me = getContext().getSelf();
         for (WatchedEndpoint endpoint : watched.values()) {
             Health.Active active = endpoint.active().orElse(null);
@@ -178,9 +178,9 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         concluding = false;
         if (observationsChanged) {
             observationsChanged = false;
-            tellIfChanged();
+            broadcastIfChanged();
         }
-        judge();
+        updateStatus();
     }
 
     private void failing(EndpointStatus status) {
@@ -200,18 +200,18 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         });
     }
 
-    private void heard(HealthMessage message) {
+    private void onMessage(HealthMessage message) {
         if (message instanceof NodeHealth health) {
-            heard(health);
+            onMessage(health);
         } else if (message instanceof NodeHealthPart part && isNew(part.node(), part.version())) {
-            parts.add(part).ifPresent(this::heard);
+            parts.add(part).ifPresent(this::onMessage);
         } else if (message instanceof NodeLoad load && !load.node().equals(self)) {
             loads.put(load.node(), load);
             applyLoads();
         }
     }
 
-    private void heard(NodeHealth health) {
+    private void onMessage(NodeHealth health) {
         if (isNew(health.node(), health.version())) {
             observed.put(health.node(), health);
             changed();
@@ -223,7 +223,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         return !node.equals(self) && (known == null || known.version() < newer);
     }
 
-    private void meet(HealthCommand.Peers found) {
+    private void onPeers(HealthCommand.Peers found) {
         boolean parts = found.listing().isForKey(ClusterHealth.PART_MONITORS);
         Set<ActorRef<HealthMessage>> others = new HashSet<>(
                 found.listing().getServiceInstances(parts ? ClusterHealth.PART_MONITORS : ClusterHealth.MONITORS));
@@ -233,7 +233,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         } else {
             peers = others;
         }
-        tellHealth();
+        broadcastHealth();
     }
 
     private void membersChanged() {
@@ -264,7 +264,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         changed();
     }
 
-    private void tellIfChanged() {
+    private void broadcastIfChanged() {
         Map<String, Report> now = new TreeMap<>();
         watched.forEach((key, endpoint) -> {
             Report report = endpoint.report();
@@ -272,15 +272,15 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                 now.put(key, report);
             }
         });
-        if (!now.equals(told)) {
-            told = now;
+        if (!now.equals(lastSent)) {
+            lastSent = now;
             version++;
             observed.put(self, new NodeHealth(self, version, now));
-            tellHealth();
+            broadcastHealth();
         }
     }
 
-    private void tellLoad() {
+    private void broadcastLoad() {
         Map<String, Integer> inFlight = new TreeMap<>();
         watched.forEach((key, endpoint) -> {
             if (endpoint.inFlight() > 0) {
@@ -289,7 +289,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         });
         NodeLoad load = new NodeLoad(self, ports.nodeName(), board.viewHash(), inFlight);
         loads.put(self, load);
-        HealthMessage message = HealthParts.cut(load);
+        HealthMessage message = HealthParts.truncate(load);
         peers.forEach(peer -> peer.tell(message));
         applyLoads();
     }
@@ -305,7 +305,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         });
     }
 
-    private void judge() {
+    private void updateStatus() {
         HealthView view = new HealthView(observed, live, drained);
         Map<String, Verdict> verdicts = new TreeMap<>();
         for (UpstreamPlan upstream : snapshot.upstreams().values()) {
@@ -323,14 +323,14 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         watched.forEach((key, endpoint) -> {
             Verdict verdict = verdicts.get(key);
             if (verdict != null) {
-                judge(endpoint.plan().status(), verdict);
+                updateStatus(endpoint.plan().status(), verdict);
             }
         });
         board.verdicts(snapshot, verdicts, live);
-        log.look(verdicts, System.nanoTime());
+        log.update(verdicts, System.nanoTime());
     }
 
-    private void judge(EndpointStatus status, Verdict verdict) {
+    private void updateStatus(EndpointStatus status, Verdict verdict) {
         boolean moves = verdict.drain() == Drain.SESSIONS_MOVE;
         if (verdict.usable() && !moves && (!status.usable() || status.movesSessions())) {
             ports.returning().accept(status);
@@ -340,15 +340,15 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         status.setMovesSessions(moves);
     }
 
-    private void tellHealth() {
-        NodeHealth health = new NodeHealth(self, version, told);
+    private void broadcastHealth() {
+        NodeHealth health = new NodeHealth(self, version, lastSent);
         List<NodeHealthPart> all = HealthParts.of(health);
         Set<ActorRef<HealthMessage>> takeParts = all.size() == 1 ? Set.of() : partPeers;
         takeParts.forEach(peer -> all.forEach(peer::tell));
         List<ActorRef<HealthMessage>> others =
                 peers.stream().filter(peer -> !takeParts.contains(peer)).toList();
         if (!others.isEmpty()) {
-            NodeHealth whole = all.size() == 1 ? health : HealthParts.cut(health);
+            NodeHealth whole = all.size() == 1 ? health : HealthParts.truncate(health);
             others.forEach(peer -> peer.tell(whole));
         }
     }

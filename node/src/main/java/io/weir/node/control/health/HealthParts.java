@@ -35,7 +35,7 @@ final class HealthParts {
     }
 
     /** Truncates the report for release 0.1.0, which does not support parts. Unusable endpoints come first. */
-    static NodeHealth cut(NodeHealth health) {
+    static NodeHealth truncate(NodeHealth health) {
         List<Map.Entry<String, Report>> sorted = health.endpoints().entrySet().stream()
                 .sorted(Comparator.comparing(entry -> isUsable(entry.getValue())))
                 .toList();
@@ -44,7 +44,7 @@ final class HealthParts {
     }
 
     /** Truncates the load report to the busiest endpoints, which matter most. */
-    static NodeLoad cut(NodeLoad load) {
+    static NodeLoad truncate(NodeLoad load) {
         List<Map.Entry<String, Integer>> sorted = load.inFlight().entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
                 .toList();

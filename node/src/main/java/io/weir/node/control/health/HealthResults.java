@@ -2,7 +2,7 @@ package io.weir.node.control.health;
 
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.decide.health.HealthView;
-import io.weir.node.decide.health.HealthView.Probers;
+import io.weir.node.decide.health.HealthView.ProberSelection;
 import io.weir.node.decide.health.HealthView.ViewHash;
 import io.weir.node.decide.health.Verdict;
 import io.weir.node.state.EndpointPlan;
@@ -66,10 +66,10 @@ final class HealthResults {
 
     private EndpointHealth health(Judged now, UpstreamPlan upstream, EndpointPlan plan) {
         String key = HealthView.key(upstream.name(), plan.id());
-        Verdict verdict = now.verdicts().getOrDefault(key, Verdict.WELL);
+        Verdict verdict = now.verdicts().getOrDefault(key, Verdict.HEALTHY);
         int probers =
                 upstream.model().health().active().map(Health.Active::probers).orElse(0);
-        List<String> names = Probers.choose(key, now.live(), probers).stream()
+        List<String> names = ProberSelection.choose(key, now.live(), probers).stream()
                 .map(this::nameOf)
                 .toList();
         int inFlight = 0;

@@ -55,7 +55,8 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
                     ejections.add(new Ejection(member, Long.MAX_VALUE, "consecutive failures in traffic"));
                 }
             }
-            views.add(new EndpointView(endpoint, Probers.choose(key, live, probers), reports, ejections, drain(key)));
+            views.add(new EndpointView(
+                    endpoint, ProberSelection.choose(key, live, probers), reports, ejections, drain(key)));
         }
         return Verdict.ofUpstream(views);
     }
@@ -96,8 +97,8 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
     }
 
     /** Assigns each endpoint to its {@code k} highest-ranking live nodes, so that probe cost does not grow with the cluster. */
-    public static final class Probers {
-        private Probers() {}
+    public static final class ProberSelection {
+        private ProberSelection() {}
 
         /**
          * Returns up to {@code k} probers, the same on all nodes with the same members.

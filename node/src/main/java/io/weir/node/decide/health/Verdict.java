@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * @param reasons empty if healthy
  */
 public record Verdict(boolean usable, Drain drain, List<Reason> reasons) {
-    public static final Verdict WELL = new Verdict(true, Drain.NO, List.of());
+    public static final Verdict HEALTHY = new Verdict(true, Drain.NO, List.of());
 
     public Verdict {
         reasons = List.copyOf(reasons);

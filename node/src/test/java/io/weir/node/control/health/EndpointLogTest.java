@@ -27,11 +27,11 @@ class EndpointLogTest {
     void anEndpointThatGoesDownAndComesBackIsOneLineEach() {
         Verdict down = down(
                 new Reason(Kind.DOWN, "2", "connection refused"), new Reason(Kind.DOWN, "1", "connection refused"));
-        log.look(Map.of(KEY, Verdict.WELL), 0);
-        log.look(Map.of(KEY, down), 0);
-        log.look(Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"))), SECOND);
-        log.look(Map.of(KEY, Verdict.WELL), 12 * SECOND);
-        log.look(Map.of(KEY, Verdict.WELL), 13 * SECOND);
+        log.update(Map.of(KEY, Verdict.HEALTHY), 0);
+        log.update(Map.of(KEY, down), 0);
+        log.update(Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"))), SECOND);
+        log.update(Map.of(KEY, Verdict.HEALTHY), 12 * SECOND);
+        log.update(Map.of(KEY, Verdict.HEALTHY), 13 * SECOND);
         assertThat(lines)
                 .containsExactly(
                         "WARN upstream web: 127.0.0.1:9201 is down: connection refused (seen by gateway-1, gateway-2)",
@@ -40,7 +40,8 @@ class EndpointLogTest {
 
     @Test
     void everyReasonNamesWhoObservedIt() {
-        log.look(Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"), new Reason(Kind.DOWN, "2", "status 500"))), 0);
+        log.update(
+                Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"), new Reason(Kind.DOWN, "2", "status 500"))), 0);
         assertThat(lines)
                 .containsExactly("WARN upstream web: 127.0.0.1:9201 is down: status 500 (seen by gateway-2);"
                         + " timeout (seen by gateway-1)");
@@ -48,7 +49,7 @@ class EndpointLogTest {
 
     @Test
     void anEjectedEndpointIsAvoided() {
-        log.look(Map.of(KEY, down(new Reason(Kind.EJECTED, "1", "consecutive failures in traffic"))), 0);
+        log.update(Map.of(KEY, down(new Reason(Kind.EJECTED, "1", "consecutive failures in traffic"))), 0);
         assertThat(lines)
                 .containsExactly(
                         "WARN upstream web: 127.0.0.1:9201 is temporarily ejected: consecutive failures in traffic (seen"
@@ -57,9 +58,9 @@ class EndpointLogTest {
 
     @Test
     void anEndpointThatIsTakenOutOfTheConfigurationIsForgotten() {
-        log.look(Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"))), 0);
-        log.look(Map.of(), 0);
-        log.look(Map.of(KEY, Verdict.WELL), 0);
+        log.update(Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"))), 0);
+        log.update(Map.of(), 0);
+        log.update(Map.of(KEY, Verdict.HEALTHY), 0);
         assertThat(lines).hasSize(1);
     }
 }

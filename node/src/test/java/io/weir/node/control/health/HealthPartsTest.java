@@ -47,10 +47,10 @@ class HealthPartsTest {
     @Test
     void nodesWithoutPartsAreToldFirstWhatIsDown() {
         NodeHealth health = health(1, 20_000);
-        NodeHealth cut = HealthParts.cut(health);
+        NodeHealth cut = HealthParts.truncate(health);
         assertThat(cut.endpoints()).hasSizeLessThan(5_000).containsEntry("shop/backend-19999.example:80", DOWN);
         assertThat(HealthParts.of(cut)).hasSize(1);
-        assertThat(HealthParts.cut(health(1, 10))).isEqualTo(health(1, 10));
+        assertThat(HealthParts.truncate(health(1, 10))).isEqualTo(health(1, 10));
     }
 
     @Test
@@ -59,7 +59,7 @@ class HealthPartsTest {
         for (int i = 0; i < 20_000; i++) {
             inFlight.put("shop/backend-%05d.example:80".formatted(i), i);
         }
-        NodeLoad load = HealthParts.cut(new NodeLoad("node", "gateway-1", "", inFlight));
+        NodeLoad load = HealthParts.truncate(new NodeLoad("node", "gateway-1", "", inFlight));
         assertThat(load.inFlight())
                 .hasSizeLessThan(5_000)
                 .containsEntry("shop/backend-19999.example:80", 19_999)

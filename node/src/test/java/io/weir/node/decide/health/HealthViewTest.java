@@ -30,7 +30,7 @@ final class HealthViewTest {
         assertThat(verdict(Set.of("a", "b", "c"), "e:1").usable()).isFalse();
         assertThat(verdict(Set.of("b", "c"), "e:1").usable()).as("one of two").isTrue();
         assertThat(verdict(Set.of("b"), "e:1").usable()).as("one of one").isFalse();
-        assertThat(verdict(Set.of(), "e:1")).as("nobody is left to say so").isEqualTo(Verdict.WELL);
+        assertThat(verdict(Set.of(), "e:1")).as("nobody is left to say so").isEqualTo(Verdict.HEALTHY);
     }
 
     @Test
@@ -41,7 +41,7 @@ final class HealthViewTest {
         HealthView view = new HealthView(observed, Set.of("a"), Set.of());
         assertThat(view.verdicts("other", ENDPOINTS, 3))
                 .containsOnlyKeys("e:1", "e:2")
-                .containsEntry("e:1", Verdict.WELL);
+                .containsEntry("e:1", Verdict.HEALTHY);
     }
 
     @Test
@@ -54,7 +54,7 @@ final class HealthViewTest {
         HealthView without = new HealthView(observed, Set.of("b"), Set.of());
         assertThat(without.verdicts("u", ENDPOINTS, 0))
                 .as("the member that ejected it is gone")
-                .containsEntry("e:1", Verdict.WELL);
+                .containsEntry("e:1", Verdict.HEALTHY);
     }
 
     @Test
@@ -69,15 +69,18 @@ final class HealthViewTest {
     void viewsThatAgreeHaveOneHashAndOthersDoNot() {
         Verdict down = new Verdict(false, Drain.NO, List.of(Reason.DRAINED));
         Verdict draining = new Verdict(true, Drain.SESSIONS_STAY, List.of());
-        String hash = ViewHash.of(Map.of("u/e:1", down, "u/e:2", Verdict.WELL));
+        String hash = ViewHash.of(Map.of("u/e:1", down, "u/e:2", Verdict.HEALTHY));
         assertThat(hash).hasSize(16);
         assertThat(ViewHash.of(Map.of(
-                        "u/e:2", Verdict.WELL, "u/e:1", new Verdict(false, Drain.NO, List.of(Reason.HALF_IS_EJECTED)))))
+                        "u/e:2",
+                        Verdict.HEALTHY,
+                        "u/e:1",
+                        new Verdict(false, Drain.NO, List.of(Reason.HALF_IS_EJECTED)))))
                 .as("reasons may name other witnesses")
                 .isEqualTo(hash);
         assertThat(Set.of(
                         hash,
-                        ViewHash.of(Map.of("u/e:1", Verdict.WELL, "u/e:2", down)),
+                        ViewHash.of(Map.of("u/e:1", Verdict.HEALTHY, "u/e:2", down)),
                         ViewHash.of(Map.of("u/e:1", down, "u/e:2", draining)),
                         ViewHash.of(Map.of("u/e:1", down)),
                         ViewHash.of(Map.of())))

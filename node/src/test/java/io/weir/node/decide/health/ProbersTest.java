@@ -2,7 +2,7 @@ package io.weir.node.decide.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.health.HealthView.Probers;
+import io.weir.node.decide.health.HealthView.ProberSelection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,12 +27,13 @@ final class ProbersTest {
     void everyNodeChoosesTheSameWhateverTheOrderItKnowsThemIn() {
         Random random = new Random(1);
         for (int i = 0; i < ENDPOINTS; i++) {
-            List<String> chosen = Probers.choose("orders/10.1.0." + i, members, PROBERS);
+            List<String> chosen = ProberSelection.choose("orders/10.1.0." + i, members, PROBERS);
             List<String> shuffled = new ArrayList<>(members);
             shuffled.addAll(members);
             Collections.shuffle(shuffled, random);
             assertThat(chosen).hasSize(PROBERS).doesNotHaveDuplicates();
-            assertThat(Probers.choose("orders/10.1.0." + i, shuffled, PROBERS)).isEqualTo(chosen);
+            assertThat(ProberSelection.choose("orders/10.1.0." + i, shuffled, PROBERS))
+                    .isEqualTo(chosen);
         }
     }
 
@@ -40,7 +41,7 @@ final class ProbersTest {
     void theWorkIsSharedEvenly() {
         Map<String, Integer> work = new HashMap<>();
         for (int i = 0; i < ENDPOINTS; i++) {
-            Probers.choose("orders/10.1.0." + i, members, PROBERS)
+            ProberSelection.choose("orders/10.1.0." + i, members, PROBERS)
                     .forEach(member -> work.merge(member, 1, Integer::sum));
         }
         assertThat(work).hasSize(members.size());
@@ -52,8 +53,8 @@ final class ProbersTest {
     void whenAMemberGoesOnlyItsOwnWorkMoves() {
         List<String> left = members.subList(1, members.size());
         for (int i = 0; i < ENDPOINTS; i++) {
-            List<String> before = new ArrayList<>(Probers.choose("orders/10.1.0." + i, members, PROBERS));
-            List<String> after = Probers.choose("orders/10.1.0." + i, left, PROBERS);
+            List<String> before = new ArrayList<>(ProberSelection.choose("orders/10.1.0." + i, members, PROBERS));
+            List<String> after = ProberSelection.choose("orders/10.1.0." + i, left, PROBERS);
             before.remove(members.get(0));
             assertThat(after).containsAll(before);
         }
@@ -61,9 +62,9 @@ final class ProbersTest {
 
     @Test
     void whereThereAreFewerAllOfThemProbe() {
-        assertThat(Probers.choose("e", List.of("b", "a"), PROBERS)).containsExactlyInAnyOrder("a", "b");
-        assertThat(Probers.choose("e", List.of(), PROBERS)).isEmpty();
-        assertThat(Probers.choose("e", members, 0))
+        assertThat(ProberSelection.choose("e", List.of("b", "a"), PROBERS)).containsExactlyInAnyOrder("a", "b");
+        assertThat(ProberSelection.choose("e", List.of(), PROBERS)).isEmpty();
+        assertThat(ProberSelection.choose("e", members, 0))
                 .as("there are no active checks")
                 .isEmpty();
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.health.EndpointView.Ejection;
 import io.weir.node.decide.health.EndpointView.ProbeReport;
-import io.weir.node.decide.health.HealthView.Probers;
+import io.weir.node.decide.health.HealthView.ProberSelection;
 import io.weir.node.decide.health.Verdict.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,7 +92,7 @@ final class VerdictTest {
         List<EndpointView> views = List.of(
                 new EndpointView("e", List.of(), List.of(), List.of(new Ejection("a", 0, "5 failures")), Drain.NO),
                 new EndpointView("f", List.of(), List.of(), List.of(), Drain.NO));
-        assertThat(Verdict.ofUpstream(views)).containsEntry("e", Verdict.WELL);
+        assertThat(Verdict.ofUpstream(views)).containsEntry("e", Verdict.HEALTHY);
     }
 
     @Test
@@ -158,7 +158,7 @@ final class VerdictTest {
         }
         return new EndpointView(
                 name,
-                Probers.choose(name, NODES, 3),
+                ProberSelection.choose(name, NODES, 3),
                 reports,
                 ejections,
                 random.nextBoolean() ? Drain.SESSIONS_MOVE : Drain.NO);
