@@ -53,7 +53,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     private final Map<String, WatchedEndpoint> watched = new TreeMap<>();
     private final Map<String, NodeHealth> observed = new HashMap<>();
     private final Map<String, NodeLoad> loads = new HashMap<>();
-    private final HealthParts parts = new HealthParts();
+    private final HealthReportChunks parts = new HealthReportChunks();
     private Set<ActorRef<HealthMessage>> peers = Set.of();
     private Set<ActorRef<HealthMessage>> partPeers = Set.of();
     private final ActorRef<HealthMessage> own;
@@ -289,7 +289,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         });
         NodeLoad load = new NodeLoad(self, ports.nodeName(), board.viewHash(), inFlight);
         loads.put(self, load);
-        HealthMessage message = HealthParts.truncate(load);
+        HealthMessage message = HealthReportChunks.truncate(load);
         peers.forEach(peer -> peer.tell(message));
         applyLoads();
     }
@@ -342,13 +342,13 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void broadcastHealth() {
         NodeHealth health = new NodeHealth(self, version, lastSent);
-        List<NodeHealthPart> all = HealthParts.of(health);
+        List<NodeHealthPart> all = HealthReportChunks.of(health);
         Set<ActorRef<HealthMessage>> takeParts = all.size() == 1 ? Set.of() : partPeers;
         takeParts.forEach(peer -> all.forEach(peer::tell));
         List<ActorRef<HealthMessage>> others =
                 peers.stream().filter(peer -> !takeParts.contains(peer)).toList();
         if (!others.isEmpty()) {
-            NodeHealth whole = all.size() == 1 ? health : HealthParts.truncate(health);
+            NodeHealth whole = all.size() == 1 ? health : HealthReportChunks.truncate(health);
             others.forEach(peer -> peer.tell(whole));
         }
     }

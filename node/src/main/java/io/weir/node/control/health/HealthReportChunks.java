@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * Splits a node's health report into message-sized parts and reassembles them. A lost part delays only one version,
  * since all parts are resent every second. Owned by one monitor.
  */
-final class HealthParts {
+final class HealthReportChunks {
     private final Map<String, Pending> pending = new HashMap<>();
 
     /** The parts received so far of a node's newest version. */
@@ -27,7 +27,7 @@ final class HealthParts {
     /** Returns a single part if the whole report fits in one message. */
     static List<NodeHealthPart> of(NodeHealth health) {
         List<List<Map.Entry<String, Report>>> parts =
-                MessageParts.of(List.copyOf(health.endpoints().entrySet()), HealthParts::textBytes);
+                MessageParts.of(List.copyOf(health.endpoints().entrySet()), HealthReportChunks::textBytes);
         return java.util.stream.IntStream.range(0, parts.size())
                 .mapToObj(index -> new NodeHealthPart(
                         health.node(), health.version(), index, parts.size(), endpoints(parts.get(index))))
@@ -40,7 +40,7 @@ final class HealthParts {
                 .sorted(Comparator.comparing(entry -> isUsable(entry.getValue())))
                 .toList();
         return new NodeHealth(
-                health.node(), health.version(), endpoints(MessageParts.first(sorted, HealthParts::textBytes)));
+                health.node(), health.version(), endpoints(MessageParts.first(sorted, HealthReportChunks::textBytes)));
     }
 
     /** Truncates the load report to the busiest endpoints, which matter most. */

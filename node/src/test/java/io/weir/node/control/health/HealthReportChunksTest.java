@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class HealthPartsTest {
+class HealthReportChunksTest {
     private static final Report UP = new Report(Probed.UP, "", false);
     private static final Report DOWN = new Report(Probed.DOWN, "connection refused", false);
-    private final HealthParts parts = new HealthParts();
+    private final HealthReportChunks parts = new HealthReportChunks();
 
     @Test
     void partsInAnyOrderMakeUpTheWhole() {
         NodeHealth health = health(7, 20_000);
-        List<NodeHealthPart> all = new ArrayList<>(HealthParts.of(health));
+        List<NodeHealthPart> all = new ArrayList<>(HealthReportChunks.of(health));
         assertThat(all).hasSizeGreaterThan(3);
         Collections.reverse(all);
         for (NodeHealthPart part : all.subList(0, all.size() - 1)) {
@@ -33,9 +33,9 @@ class HealthPartsTest {
 
     @Test
     void partsOfAnotherVersionAreNotMixed() {
-        List<NodeHealthPart> first = HealthParts.of(health(1, 20_000));
+        List<NodeHealthPart> first = HealthReportChunks.of(health(1, 20_000));
         NodeHealth health = health(2, 20_000);
-        List<NodeHealthPart> second = HealthParts.of(health);
+        List<NodeHealthPart> second = HealthReportChunks.of(health);
         assertThat(parts.add(first.get(0))).isEmpty();
         for (NodeHealthPart part : second.subList(1, second.size())) {
             assertThat(parts.add(part)).isEmpty();
@@ -47,10 +47,10 @@ class HealthPartsTest {
     @Test
     void nodesWithoutPartsAreToldFirstWhatIsDown() {
         NodeHealth health = health(1, 20_000);
-        NodeHealth cut = HealthParts.truncate(health);
+        NodeHealth cut = HealthReportChunks.truncate(health);
         assertThat(cut.endpoints()).hasSizeLessThan(5_000).containsEntry("shop/backend-19999.example:80", DOWN);
-        assertThat(HealthParts.of(cut)).hasSize(1);
-        assertThat(HealthParts.truncate(health(1, 10))).isEqualTo(health(1, 10));
+        assertThat(HealthReportChunks.of(cut)).hasSize(1);
+        assertThat(HealthReportChunks.truncate(health(1, 10))).isEqualTo(health(1, 10));
     }
 
     @Test
@@ -59,7 +59,7 @@ class HealthPartsTest {
         for (int i = 0; i < 20_000; i++) {
             inFlight.put("shop/backend-%05d.example:80".formatted(i), i);
         }
-        NodeLoad load = HealthParts.truncate(new NodeLoad("node", "gateway-1", "", inFlight));
+        NodeLoad load = HealthReportChunks.truncate(new NodeLoad("node", "gateway-1", "", inFlight));
         assertThat(load.inFlight())
                 .hasSizeLessThan(5_000)
                 .containsEntry("shop/backend-19999.example:80", 19_999)
