@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * logic is in {@code decide.limit}. Thread-safe.
  */
 public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters {
-    private static final Duration OWNER_BOUND = Duration.ofSeconds(1);
-    private static final Duration PLACE_BOUND = Duration.ofSeconds(30);
+    private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(30);
     private static final EntityTypeKey<LimitPartitionCommand> TYPE =
             EntityTypeKey.create(LimitPartitionCommand.class, "weir-limit");
 
@@ -64,12 +64,12 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private final AtomicBoolean placing = new AtomicBoolean();
     private volatile long placeUntilNanos;
     private volatile boolean placed = true;
-    private volatile @Nullable ActorRef<DeskCommand> desk;
+    private volatile @Nullable ActorRef<DeskCommand> agent;
 
     private ClusterLimits(ActorSystem<?> system, LimitTimes times) {
         this.system = system;
         String self = Cluster.get(system).selfMember().uniqueAddress().toString();
-        this.book = new NodeBook(self, times, this::callDesk);
+        this.book = new NodeBook(self, times, this::wakeAgent);
         this.room = new WaitingRoom(book);
         this.node = new LimitNode(
                 self,
@@ -91,8 +91,8 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
     public static ClusterLimits start(ActorSystem<?> system) {
         ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT);
-        ActorRef<DeskCommand> desk = system.systemActorOf(limits.desk(), "weir-limit-desk", Props.empty());
-        limits.desk = desk;
+        ActorRef<DeskCommand> desk = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
+        limits.agent = desk;
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
                     desk.tell(Own.REST);
@@ -101,7 +101,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         return limits;
     }
 
-    private Behavior<DeskCommand> desk() {
+    private Behavior<DeskCommand> agent() {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<DeskCommand> self = context.getSelf();
             // A well-known path, so that other nodes need no lookup.
@@ -128,15 +128,15 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         }));
     }
 
-    private void callDesk() {
-        ActorRef<DeskCommand> known = desk;
+    private void wakeAgent() {
+        ActorRef<DeskCommand> known = agent;
         if (known != null && !called.getAndSet(true)) {
             known.tell(Own.ATTEND);
         }
     }
 
     private void pingSoon() {
-        ActorRef<DeskCommand> known = desk;
+        ActorRef<DeskCommand> known = agent;
         if (known != null && !pingWanted.getAndSet(true)) {
             known.tell(Own.PING_SOON);
         }
@@ -147,19 +147,19 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
      * that first requests need not wait for placement. Any thread.
      */
     public void live(boolean hasLimits) {
-        ActorRef<DeskCommand> known = desk;
+        ActorRef<DeskCommand> known = agent;
         boolean first = !configured.getAndSet(true);
         if (hasLimits && known != null && !placing.getAndSet(true)) {
             if (first) {
                 // Later the node is taking traffic, and a change must not make it unready.
-                placeUntilNanos = System.nanoTime() + PLACE_BOUND.toNanos();
+                placeUntilNanos = System.nanoTime() + PLACEMENT_TIMEOUT.toNanos();
                 placed = false;
             }
             known.tell(Own.PLACE);
         }
     }
 
-    /** Whether the limits have owners. Becomes true after {@link #PLACE_BOUND} at the latest, and stays true. */
+    /** Whether the limits have owners. Becomes true after {@link #PLACEMENT_TIMEOUT} at the latest, and stays true. */
     public boolean isPlaced() {
         if (!placed) {
             placed = System.nanoTime() - placeUntilNanos >= 0
@@ -170,7 +170,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
-        return new ClusterLimiter(book.table(Limit.of(policy)), room, this::callDesk);
+        return new ClusterLimiter(book.table(Limit.of(policy)), room, this::wakeAgent);
     }
 
     @Override
@@ -181,7 +181,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                 (ActorRef<LimitMessage.Bucket> replyTo) -> new LimitEnvelope(
                         BucketKey.of(limit, key).partition(),
                         new LimitMessage.Inspect(LimitWire.terms(limit), key, replyTo)),
-                OWNER_BOUND,
+                OWNER_TIMEOUT,
                 system.scheduler());
         return answer.handle((bucket, failure) ->
                 view(limit, keyText, failure == null ? bucket : new LimitMessage.Bucket(0, 0, "", List.of())));
@@ -251,12 +251,12 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     static final class ClusterLimiter implements Limiter {
         private final CellTable table;
         private final WaitingRoom room;
-        private final Runnable callDesk;
+        private final Runnable wakeAgent;
 
         ClusterLimiter(CellTable table, WaitingRoom room, Runnable callDesk) {
             this.table = table;
             this.room = room;
-            this.callDesk = callDesk;
+            this.wakeAgent = callDesk;
         }
 
         @Override
@@ -281,7 +281,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         @Override
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
             room.enter(table, Arrays.copyOfRange(key, start, end), loop, waiter, System.nanoTime());
-            callDesk.run();
+            wakeAgent.run();
         }
 
         /** Time to refill a bucket that has at least {@code left} tokens. */

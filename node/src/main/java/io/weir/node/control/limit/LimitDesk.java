@@ -35,7 +35,7 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
     private final ActorRef<LimitEnvelope> region;
     private final ActorRef<LimitDeskMessage> wire;
     private final String self;
-    private boolean resting;
+    private boolean leaving;
 
     /** @param called set by the sender of {@link Own#ATTEND} */
     LimitDesk(
@@ -60,14 +60,14 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
     @Override
     public Receive<DeskCommand> createReceive() {
         return newReceiveBuilder()
-                .onMessage(DeskCommand.Wire.class, heard -> then(() -> heard(heard.message())))
-                .onMessageEquals(Own.ATTEND, () -> then(this::attend))
+                .onMessage(DeskCommand.Wire.class, heard -> then(() -> onMessage(heard.message())))
+                .onMessageEquals(Own.ATTEND, () -> then(this::drainQueues))
                 .onMessageEquals(Own.TICK, () -> then(this::tick))
                 .onMessageEquals(Own.PING, () -> then(this::ping))
                 .onMessageEquals(Own.PING_SOON, () -> then(this::pingSoon))
                 .onMessageEquals(Own.SWEEP, () -> then(() -> book.forgetIdle(System.nanoTime())))
                 .onMessageEquals(Own.PLACE, () -> then(pinging::place))
-                .onMessageEquals(Own.REST, () -> then(() -> resting = true))
+                .onMessageEquals(Own.REST, () -> then(() -> leaving = true))
                 .build();
     }
 
@@ -76,30 +76,30 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
         return this;
     }
 
-    private void attend() {
+    private void drainQueues() {
         // Reset before draining the queues, so that later arrivals signal again.
         called.set(false);
         long now = System.nanoTime();
         room.admitNewcomers(now);
-        send(book.attend(now));
+        send(book.process(now));
         room.deliver();
     }
 
     private void tick() {
         long now = System.nanoTime();
         book.tick(now);
-        room.lookAgain(now);
-        send(book.attend(now));
+        room.recheck(now);
+        send(book.process(now));
         room.deliver();
     }
 
-    private void heard(LimitDeskMessage message) {
+    private void onMessage(LimitDeskMessage message) {
         if (message instanceof LimitDeskMessage.Grants grants) {
             granted(grants);
         } else if (message instanceof LimitDeskMessage.Pings pings) {
-            pings.desk().tell(pinging.answer(pings));
+            pings.desk().tell(pinging.reply(pings));
         } else if (message instanceof LimitDeskMessage.Pongs pongs) {
-            pinging.answered(pongs);
+            pinging.onPongs(pongs);
         }
     }
 
@@ -122,23 +122,23 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
                 room.decide(cell, now);
             }
         }
-        send(book.attend(now));
+        send(book.process(now));
         room.deliver();
     }
 
     private void ping() {
-        pinging.look();
+        pinging.refreshMembers();
         pinging.ping(wire);
-        rouse(pinging.missing());
-        rouse(pinging.unplaced());
+        wakePartitions(pinging.missing());
+        wakePartitions(pinging.unplaced());
     }
 
     private void pingSoon() {
         pinging.ping(wire);
-        rouse(pinging.unplaced());
+        wakePartitions(pinging.unplaced());
     }
 
-    private void rouse(List<Integer> partitions) {
+    private void wakePartitions(List<Integer> partitions) {
         partitions.forEach(partition -> tell(partition, new LimitMessage.Rouse()));
     }
 
@@ -162,7 +162,7 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
 
     /** Sends nothing while leaving: a stopping region buffers undeliverable messages and waits for them. */
     private void tell(int partition, LimitMessage message) {
-        if (!resting) {
+        if (!leaving) {
             region.tell(new LimitEnvelope(partition, message));
         }
     }

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * State shared by a node's partitions and its limit agent. Thread-safe.
  *
  * @param self the member's unique address
- * @param desks the agents of all members, by name
+ * @param agents the agents of all members, by name
  * @param pingSoon triggers an immediate ping
  */
 record LimitNode(
         String self,
         LimitTimes times,
-        Pulse pulse,
+        Pulse heartbeats,
         OwnedPartitions owned,
-        Map<String, ActorRef<LimitDeskMessage>> desks,
+        Map<String, ActorRef<LimitDeskMessage>> agents,
         Runnable pingSoon) {
     /** The partitions hosted on this node, for which its agent sends pings. Thread-safe. */
     static final class OwnedPartitions {

@@ -91,7 +91,7 @@ final class LimitPartition {
                 .onMessage(LimitPartitionCommand.Counted.class, this::counted)
                 .onMessage(LimitPartitionCommand.Numbered.class, this::numbered)
                 .onMessage(LimitPartitionCommand.Inherited.class, this::inherited)
-                .onMessage(LimitPartitionCommand.Wire.class, this::later)
+                .onMessage(LimitPartitionCommand.Wire.class, this::stash)
                 .onMessageEquals(Own.RETRY, () -> {
                     count();
                     return Behaviors.same();
@@ -149,7 +149,7 @@ final class LimitPartition {
         return beginWhenReady();
     }
 
-    private Behavior<LimitPartitionCommand> later(LimitPartitionCommand.Wire wire) {
+    private Behavior<LimitPartitionCommand> stash(LimitPartitionCommand.Wire wire) {
         // A wake-up message only starts the partition and needs no handling.
         if (!(wire.message() instanceof LimitMessage.Rouse) && !waiting.isFull()) {
             waiting.stash(wire);
@@ -173,14 +173,14 @@ final class LimitPartition {
     private OwnerBook book(Optional<LimitCarry> left, long now) {
         if (incarnation == 1) {
             return OwnerBook.first(
-                    partition, incarnation, node.self(), node.pulse().members(), node.times(), now);
+                    partition, incarnation, node.self(), node.heartbeats().members(), node.times(), now);
         }
         Optional<Carry> carry =
                 left.filter(one -> one.incarnation() == incarnation - 1).map(LimitWire::carry);
         long stopped = node.owned().whenStopped(partition, incarnation - 1, begunNanos);
         return carry.map(one -> OwnerBook.resume(
-                        one, incarnation, node.self(), node.pulse().members(), node.times(), stopped, now))
+                        one, incarnation, node.self(), node.heartbeats().members(), node.times(), stopped, now))
                 .orElseGet(() -> OwnerBook.recover(
-                        partition, incarnation, node.self(), node.pulse().members(), node.times(), now));
+                        partition, incarnation, node.self(), node.heartbeats().members(), node.times(), now));
     }
 }

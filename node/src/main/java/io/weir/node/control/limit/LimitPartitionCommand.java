@@ -13,7 +13,7 @@ sealed interface LimitPartitionCommand {
     record Wire(LimitMessage message) implements LimitPartitionCommand {}
 
     /** A member's reply to a new owner's ping. */
-    record Answered(LeaseMessage.Pong pong) implements LimitPartitionCommand {}
+    record PongReceived(LeaseMessage.Pong pong) implements LimitPartitionCommand {}
 
     record Counted(Replicator.UpdateResponse<GCounter> response) implements LimitPartitionCommand {}
 

@@ -78,13 +78,13 @@ final class PartitionOwner {
             timers.startTimerWithFixedDelay(Own.TICK, RECOVERY_TICK);
         }
         node.pingSoon().run();
-        return waiting.unstashAll(living(timers));
+        return waiting.unstashAll(running(timers));
     }
 
-    private Behavior<LimitPartitionCommand> living(TimerScheduler<LimitPartitionCommand> timers) {
+    private Behavior<LimitPartitionCommand> running(TimerScheduler<LimitPartitionCommand> timers) {
         return Behaviors.receive(LimitPartitionCommand.class)
-                .onMessage(LimitPartitionCommand.Wire.class, this::heard)
-                .onMessage(LimitPartitionCommand.Answered.class, answered -> answered(answered, timers))
+                .onMessage(LimitPartitionCommand.Wire.class, this::onMessage)
+                .onMessage(LimitPartitionCommand.PongReceived.class, answered -> onPong(answered, timers))
                 .onMessageEquals(Own.TICK, () -> recovered(timers))
                 .onMessageEquals(Own.SWEEP, this::sweep)
                 .onMessageEquals(Own.STOP, () -> handOver(timers))
@@ -102,18 +102,18 @@ final class PartitionOwner {
         if (owned.outdated) {
             book.freeze();
         }
-        node.pulse().feed(book, sinceNanos, now);
+        node.heartbeats().feed(book, sinceNanos, now);
         book.advance(now);
         return now;
     }
 
-    private Behavior<LimitPartitionCommand> heard(LimitPartitionCommand.Wire wire) {
+    private Behavior<LimitPartitionCommand> onMessage(LimitPartitionCommand.Wire wire) {
         long now = now();
         if (wire.message() instanceof LimitMessage.Asks asks) {
             if (book.isRecovering()) {
-                later(wire);
+                stash(wire);
             } else {
-                answer(asks, now);
+                reply(asks, now);
             }
         } else if (wire.message() instanceof LimitMessage.Inspect inspect) {
             inspect(inspect, now);
@@ -124,13 +124,13 @@ final class PartitionOwner {
         return Behaviors.same();
     }
 
-    private void later(LimitPartitionCommand.Wire wire) {
+    private void stash(LimitPartitionCommand.Wire wire) {
         if (!waiting.isFull()) {
             waiting.stash(wire);
         }
     }
 
-    private void answer(LimitMessage.Asks asks, long now) {
+    private void reply(LimitMessage.Asks asks, long now) {
         List<Limit> limits = LimitWire.limits(asks.terms());
         for (LimitMessage.Back back : asks.returns()) {
             BucketKey key = BucketKey.of(limits.get(back.terms()), back.key());
@@ -154,8 +154,8 @@ final class PartitionOwner {
         if (!grants.isEmpty()) {
             asks.desk().tell(new LimitDeskMessage.Grants(book.incarnation(), asks.terms(), grants));
         }
-        for (OwnerBook.Reply reply : book.others()) {
-            ActorRef<LimitDeskMessage> desk = node.desks().get(reply.node());
+        for (OwnerBook.Reply reply : book.pendingMessages()) {
+            ActorRef<LimitDeskMessage> desk = node.agents().get(reply.node());
             if (desk != null) {
                 LeaseMessage.Grant grant = reply.grant();
                 desk.tell(new LimitDeskMessage.Grants(
@@ -185,9 +185,9 @@ final class PartitionOwner {
         inspect.replyTo().tell(new LimitMessage.Bucket(view.tokens(), view.leased(), node.self(), leases));
     }
 
-    private Behavior<LimitPartitionCommand> answered(
-            LimitPartitionCommand.Answered answered, TimerScheduler<LimitPartitionCommand> timers) {
-        book.answered(answered.pong(), System.nanoTime());
+    private Behavior<LimitPartitionCommand> onPong(
+            LimitPartitionCommand.PongReceived answered, TimerScheduler<LimitPartitionCommand> timers) {
+        book.onPong(answered.pong(), System.nanoTime());
         return recovered(timers);
     }
 
@@ -198,7 +198,7 @@ final class PartitionOwner {
         }
         owned.reporting = false;
         timers.cancel(Own.TICK);
-        return waiting.unstashAll(living(timers));
+        return waiting.unstashAll(running(timers));
     }
 
     private Behavior<LimitPartitionCommand> sweep() {

@@ -48,7 +48,7 @@ final class Pinging {
     private final LimitNode node;
     private final Map<String, ActorRef<LimitDeskMessage>> peers;
     /** The last pings of each member that were not fenced. */
-    private final Map<String, Pings> heard = new HashMap<>();
+    private final Map<String, Pings> lastPings = new HashMap<>();
 
     private Set<String> serving = Set.of();
     private final AtomicBoolean wanted;
@@ -62,11 +62,11 @@ final class Pinging {
         this.system = system;
         this.book = book;
         this.node = node;
-        this.peers = node.desks();
+        this.peers = node.agents();
     }
 
     /** Refreshes membership. Joining members own and hold nothing, but are counted when sizing shares. */
-    void look() {
+    void refreshMembers() {
         Set<String> all = new TreeSet<>();
         Set<String> members = new TreeSet<>();
         Set<String> up = new TreeSet<>();
@@ -84,9 +84,9 @@ final class Pinging {
         }
         serving = up;
         peers.keySet().retainAll(members);
-        heard.keySet().retainAll(members);
+        lastPings.keySet().retainAll(members);
         book.members(all);
-        node.pulse().members(members, System.nanoTime());
+        node.heartbeats().members(members, System.nanoTime());
         retireIfLeaving();
     }
 
@@ -107,7 +107,7 @@ final class Pinging {
     void ping(ActorRef<LimitDeskMessage> wire) {
         // Reset before reading the partitions, so that later ones request another ping.
         wanted.set(false);
-        Pulse pulse = node.pulse();
+        Pulse pulse = node.heartbeats();
         // Read before the partitions, so that the ping covers every owner added before this time.
         long now = System.nanoTime();
         boolean fenced = pulse.isFenced(now);
@@ -146,7 +146,7 @@ final class Pinging {
     }
 
     /** Handles pings from another node's owners. Local shares of their partitions are inactive on return. */
-    Pongs answer(Pings pings) {
+    Pongs reply(Pings pings) {
         long now = System.nanoTime();
         LimitWire.Terms terms = new LimitWire.Terms();
         List<Report> reports = new ArrayList<>();
@@ -181,11 +181,11 @@ final class Pinging {
         if (pings.fenced()) {
             return;
         }
-        Pings before = heard.get(pings.node());
+        Pings before = lastPings.get(pings.node());
         if (before != null && pings.pingSent() - before.pingSent() <= 0) {
             return;
         }
-        heard.put(pings.node(), pings);
+        lastPings.put(pings.node(), pings);
         if (before == null || Arrays.equals(before.partitions(), pings.partitions())) {
             return;
         }
@@ -227,7 +227,7 @@ final class Pinging {
     }
 
     /** Handles a member's reply. */
-    void answered(Pongs pongs) {
+    void onPongs(Pongs pongs) {
         long now = System.nanoTime();
         // Handle rejections first, so that the updated heartbeats cannot confirm those partitions.
         for (int partition : pongs.refused()) {
@@ -236,9 +236,9 @@ final class Pinging {
                 owned.outdated = true;
             }
         }
-        node.pulse()
-                .answered(
-                        new Pulse.Answer(
+        node.heartbeats()
+                .onReply(
+                        new Pulse.Reply(
                                 pongs.node(),
                                 pongs.pingSent(),
                                 pongs.pongSent(),
@@ -248,7 +248,7 @@ final class Pinging {
                         now);
         List<Limit> limits = LimitWire.limits(pongs.terms());
         pongs.reports().forEach(report -> tellOwner(pongs, report, limits));
-        long age = node.pulse().confirmedAge(now);
+        long age = node.heartbeats().confirmedAge(now);
         if (age < node.times().confirmed()) {
             book.confirmed(now - age);
         }
@@ -263,7 +263,7 @@ final class Pinging {
                 .map(one -> new LeaseMessage.Held(
                         BucketKey.of(limits.get(one.terms()), one.key()), one.lease(), one.left(), one.lifeNanos()))
                 .toList();
-        owned.owner.tell(new LimitPartitionCommand.Answered(new LeaseMessage.Pong(
+        owned.owner.tell(new LimitPartitionCommand.PongReceived(new LeaseMessage.Pong(
                 report.partition(),
                 report.incarnation(),
                 pongs.node(),
@@ -299,6 +299,6 @@ final class Pinging {
 
     /** Without a majority no partition can get an owner, and sharding would only buffer the messages. */
     private boolean canPlace() {
-        return node.pulse().confirmedAge(System.nanoTime()) < node.times().shareEnd();
+        return node.heartbeats().confirmedAge(System.nanoTime()) < node.times().shareEnd();
     }
 }

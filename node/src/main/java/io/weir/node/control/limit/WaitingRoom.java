@@ -70,7 +70,7 @@ final class WaitingRoom {
                 book.await(cell, 0);
                 return;
             }
-            book.answered(cell, 1);
+            book.decided(cell, 1);
             decide(cell, queue.remove(), admission);
         }
         waiting.remove(cell);
@@ -91,7 +91,7 @@ final class WaitingRoom {
     }
 
     /** Re-evaluates waiting requests for lost owners and timeouts. */
-    void lookAgain(long nowNanos) {
+    void recheck(long nowNanos) {
         for (Cell cell : List.copyOf(waiting.keySet())) {
             decide(cell, nowNanos);
         }

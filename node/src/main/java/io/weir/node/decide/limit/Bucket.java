@@ -24,7 +24,7 @@ final class Bucket {
     private static final long BATCH_NANOS = 10_000_000;
 
     /** The retry delay when the next token's time is unknown. */
-    private static final long LOOK_AGAIN_NANOS = 20_000_000;
+    private static final long RETRY_NANOS = 20_000_000;
 
     /** Time allowed to return a lease before it is recalled again or written off. */
     private static final long RETURN_NANOS = 80_000_000;
@@ -32,7 +32,7 @@ final class Bucket {
     private static final int MAX_RECALLS = 2;
 
     private final BucketKey key;
-    private final List<Loan> loans = new ArrayList<>(2);
+    private final List<GrantedLease> loans = new ArrayList<>(2);
     private final Map<String, Demand> demands = new HashMap<>(4);
     private final List<Parked> parked = new ArrayList<>(0);
     private double tokens;
@@ -50,7 +50,7 @@ final class Bucket {
      * @param spare whether the grant exceeded the waiting requests, whose part is spent on arrival
      * @param recalls the number of recalls, the last at {@code recalledNanos}
      */
-    record Loan(
+    record GrantedLease(
             long id,
             String node,
             long tokens,
@@ -61,16 +61,16 @@ final class Bucket {
             long recalledNanos) {
         static final long UNKNOWN = Long.MIN_VALUE;
 
-        Loan(long id, String node, long tokens, long endNanos, long askSent, boolean spare) {
+        GrantedLease(long id, String node, long tokens, long endNanos, long askSent, boolean spare) {
             this(id, node, tokens, endNanos, askSent, spare, 0, 0);
         }
 
-        private Loan lowered(long left) {
-            return new Loan(id, node, left, endNanos, askSent, spare, recalls, recalledNanos);
+        private GrantedLease lowered(long left) {
+            return new GrantedLease(id, node, left, endNanos, askSent, spare, recalls, recalledNanos);
         }
 
-        private Loan recalled(long nowNanos) {
-            return new Loan(id, node, tokens, endNanos, askSent, spare, recalls + 1, nowNanos);
+        private GrantedLease recalled(long nowNanos) {
+            return new GrantedLease(id, node, tokens, endNanos, askSent, spare, recalls + 1, nowNanos);
         }
     }
 
@@ -94,17 +94,17 @@ final class Bucket {
         this.tokens = carried.tokens();
         this.settledNanos = nowNanos;
         carried.leases()
-                .forEach(lease -> adopt(new Loan(
+                .forEach(lease -> adopt(new GrantedLease(
                         lease.leaseId(),
                         lease.node(),
                         lease.tokens(),
                         nowNanos + lease.endsInNanos(),
-                        Loan.UNKNOWN,
+                        GrantedLease.UNKNOWN,
                         true)));
     }
 
     /** Takes over a lease of a former owner. */
-    void adopt(Loan loan) {
+    void adopt(GrantedLease loan) {
         loans.add(loan);
         leased += loan.tokens();
     }
@@ -128,7 +128,7 @@ final class Bucket {
     }
 
     private void refill(Timeline timeline, int segment, long untilNanos) {
-        for (Loan ending = firstEnding(untilNanos); ending != null; ending = firstEnding(untilNanos)) {
+        for (GrantedLease ending = firstEnding(untilNanos); ending != null; ending = firstEnding(untilNanos)) {
             fill(timeline, segment, ending.endNanos());
             loans.remove(ending);
             leased -= ending.tokens();
@@ -136,9 +136,9 @@ final class Bucket {
         fill(timeline, segment, untilNanos);
     }
 
-    private @Nullable Loan firstEnding(long untilNanos) {
-        Loan first = null;
-        for (Loan loan : loans) {
+    private @Nullable GrantedLease firstEnding(long untilNanos) {
+        GrantedLease first = null;
+        for (GrantedLease loan : loans) {
             if (loan.endNanos() - untilNanos <= 0 && (first == null || loan.endNanos() - first.endNanos() < 0)) {
                 first = loan;
             }
@@ -188,7 +188,7 @@ final class Bucket {
         double rate = rate();
         if (rate <= 0 || capacity - leased < 1) {
             // Only an expired or returned lease can free capacity.
-            return LOOK_AGAIN_NANOS;
+            return RETRY_NANOS;
         }
         long next = (long) Math.ceil((1 - tokens) / rate);
         long batch = (long) Math.min(BATCH_NANOS, key.limit().burst() / rate / 4);
@@ -197,7 +197,7 @@ final class Bucket {
 
     /** Whether this is a resend of a request that was already granted. */
     boolean hasGranted(Ask ask) {
-        for (Loan loan : loans) {
+        for (GrantedLease loan : loans) {
             if (loan.askSent() == ask.askSent() && loan.node().equals(ask.node())) {
                 return true;
             }
@@ -208,7 +208,7 @@ final class Bucket {
     /** Lowers a lease's remainder to {@code left} and returns whether it changed. Call {@link #settle} first. */
     boolean lower(long leaseId, long left) {
         for (int i = 0; i < loans.size(); i++) {
-            Loan loan = loans.get(i);
+            GrantedLease loan = loans.get(i);
             if (loan.id() == leaseId && left < loan.tokens()) {
                 leased -= loan.tokens() - left;
                 if (left > 0) {
@@ -225,7 +225,7 @@ final class Bucket {
     /** Ends a returned lease. Only a live one refunds tokens. Call {@link #settle} first. */
     void giveBack(long leaseId, long returned) {
         for (int i = 0; i < loans.size(); i++) {
-            Loan loan = loans.get(i);
+            GrantedLease loan = loans.get(i);
             if (loan.id() == leaseId) {
                 loans.remove(i);
                 leased -= loan.tokens();
@@ -243,10 +243,10 @@ final class Bucket {
      * @param exceptLease the requesting node's own
      * @param recall receives each lease to recall now
      */
-    boolean awaitsReturns(long exceptLease, long nowNanos, Consumer<Loan> recall) {
+    boolean awaitsReturns(long exceptLease, long nowNanos, Consumer<GrantedLease> recall) {
         boolean awaits = false;
         for (int i = 0; i < loans.size(); i++) {
-            Loan loan = loans.get(i);
+            GrantedLease loan = loans.get(i);
             if (!loan.spare()
                     || loan.id() == exceptLease
                     || loan.recalls() >= MAX_RECALLS && isOverdue(loan, nowNanos)) {
@@ -261,7 +261,7 @@ final class Bucket {
         return awaits;
     }
 
-    private static boolean isOverdue(Loan loan, long nowNanos) {
+    private static boolean isOverdue(GrantedLease loan, long nowNanos) {
         return nowNanos - loan.recalledNanos() >= RETURN_NANOS;
     }
 
@@ -291,7 +291,7 @@ final class Bucket {
     }
 
     /** Whether the bucket can be evicted without losing state. Call {@link #settle} first. */
-    boolean isForgettable(Timeline timeline, long nowNanos) {
+    boolean isEvictable(Timeline timeline, long nowNanos) {
         if (!loans.isEmpty()) {
             return false;
         }
@@ -319,7 +319,7 @@ final class Bucket {
         return leased;
     }
 
-    List<Loan> loans() {
+    List<GrantedLease> loans() {
         return List.copyOf(loans);
     }
 }

@@ -84,8 +84,8 @@ public final class BucketKey {
      * <p>A node that sees more members takes a smaller share, or none. So differing views never add up to more than one
      * bucket, provided that the owner deducts by the smaller view.
      */
-    static final class Shares {
-        private Shares() {}
+    static final class StandingShares {
+        private StandingShares() {}
 
         /** The part of the bucket that {@code member} may hold, 0 to 1. */
         static double of(BucketKey key, String member, Collection<String> members) {

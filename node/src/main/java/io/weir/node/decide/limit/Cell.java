@@ -1,9 +1,9 @@
 package io.weir.node.decide.limit;
 
-import io.weir.node.decide.limit.BucketKey.Shares;
+import io.weir.node.decide.limit.BucketKey.StandingShares;
+import io.weir.node.decide.limit.Owners.MembershipState;
 import io.weir.node.decide.limit.Owners.OwnerWatch;
-import io.weir.node.decide.limit.Owners.OwnerWatch.Heard;
-import io.weir.node.decide.limit.Owners.Standing;
+import io.weir.node.decide.limit.Owners.OwnerWatch.LastPing;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,7 @@ public final class Cell {
     private volatile long denied;
 
     /** Only the control side touches this. */
-    final Demand demand;
+    final LeaseDemand demand;
 
     Cell(BucketKey key, OwnerWatch owner, NodeBook book, long nowNanos) {
         this.key = key;
@@ -68,7 +68,7 @@ public final class Cell {
         this.denyUntilNanos = nowNanos;
         this.tokenAtNanos = nowNanos;
         this.shareEmptyNanos = nowNanos - key.limit().fillNanos();
-        this.demand = new Demand(nowNanos);
+        this.demand = new LeaseDemand(nowNanos);
     }
 
     public BucketKey key() {
@@ -84,10 +84,10 @@ public final class Cell {
         while (held != null && held.isLive(nowNanos)) {
             long left = held.take();
             if (left >= 0) {
-                if (left == 0 || (left <= held.askBelow || nowNanos - held.askAfterNanos >= 0) && held.callOnce()) {
+                if (left == 0 || (left <= held.askBelow || nowNanos - held.askAfterNanos >= 0) && held.claimRenewal()) {
                     book.call(this);
                 }
-                return left + beside(held, nowNanos);
+                return left + unleasedTokens(held, nowNanos);
             }
             Lease now = lease;
             if (now == held) {
@@ -102,16 +102,16 @@ public final class Cell {
      * Estimates the bucket's tokens outside the lease: those at grant time plus refill, capped by the capacity that the
      * lease leaves. Too high only if other nodes have taken some since.
      */
-    private long beside(Lease held, long nowNanos) {
+    private long unleasedTokens(Lease held, long nowNanos) {
         Limit limit = key.limit();
         double gained = (nowNanos - held.askSentNanos) * limit.ratePerSecond() / 1e9;
         return Math.max(0, (long) Math.min((double) (limit.burst() - held.tokens), held.rest + gained));
     }
 
     private long withoutLease(long nowNanos) {
-        Heard heard = owner.heard;
+        LastPing heard = owner.heard;
         if (OwnerWatch.isLost(heard, book.times(), nowNanos)
-                || heard == null && book.standing().isIsolated(nowNanos)) {
+                || heard == null && book.membership().isIsolated(nowNanos)) {
             return whileLost(heard, nowNanos);
         }
         if (nowNanos - denyUntilNanos < 0) {
@@ -120,7 +120,7 @@ public final class Cell {
         return WAIT;
     }
 
-    private long whileLost(@Nullable Heard heard, long nowNanos) {
+    private long whileLost(@Nullable LastPing heard, long nowNanos) {
         return switch (key.limit().whenOwnerLost()) {
             case ADMIT -> key.limit().burst() - 1;
             case DENY -> deny(LOOK_AGAIN_NANOS);
@@ -132,15 +132,15 @@ public final class Cell {
      * A token bucket stored as the time at which it was empty (compare GCRA, ITU-T I.371). It starts empty when the
      * share activates, and holds at most what it gains in the whole bucket's fill time.
      */
-    private long takeOfShare(@Nullable Heard heard, long nowNanos) {
+    private long takeOfShare(@Nullable LastPing heard, long nowNanos) {
         Limit limit = key.limit();
-        Standing standing = book.standing();
+        MembershipState standing = book.membership();
         long wakes = heard == null
                 ? standing.isolatedSince()
                 : heard.lastNanos() + book.times().wake();
         int slots = standing.retired
                 ? 0
-                : Shares.slots(key, standing.self, heard == null ? standing.members : heard.members());
+                : StandingShares.slots(key, standing.self, heard == null ? standing.members : heard.members());
         if (slots == 0) {
             // This node is leaving, or the bucket is too small to give it a share. The owner may return soon.
             return nowNanos - wakes < WORTH_WAITING_NANOS ? WAIT : deny(LOOK_AGAIN_NANOS);
@@ -264,7 +264,7 @@ public final class Cell {
         }
 
         /** True for only one caller, which must trigger renewal. */
-        boolean callOnce() {
+        boolean claimRenewal() {
             return !called && CALLED.compareAndSet(this, false, true);
         }
     }
@@ -275,7 +275,7 @@ public final class Cell {
      * <p>Demand is an arrival count that decays with time constant {@link #HORIZON_NANOS}: what a steady stream needs for
      * that long.
      */
-    static final class Demand {
+    static final class LeaseDemand {
         static final long HORIZON_NANOS = 100_000_000;
 
         /** Client requests waiting for a grant. */
@@ -292,28 +292,28 @@ public final class Cell {
         /** The earliest time at which the owner allows another request. */
         long askAfterNanos;
         /** The send time of the newest request that got a reply. */
-        long answeredNanos;
+        long repliedNanos;
         /** The id of the newest installed lease. */
         long lastLease;
         /** The lease last reported to the owner as ended. */
-        long toldOver;
+        long returnedLease;
         /** The tokens returned from that lease. */
-        long toldRest;
+        long returnedTokens;
 
         /** The current lease's remainder at the last check. */
         private long seenLeft;
 
-        private double faded;
-        private long fadedNanos;
+        private double decayed;
+        private long decayedNanos;
         private long arrivals;
         private long deniedSeen;
 
-        Demand(long nowNanos) {
-            fadedNanos = nowNanos;
+        LeaseDemand(long nowNanos) {
+            decayedNanos = nowNanos;
             askedNanos = nowNanos;
             firstAskedNanos = nowNanos;
             askAfterNanos = nowNanos;
-            answeredNanos = nowNanos - 1;
+            repliedNanos = nowNanos - 1;
         }
 
         /** Records that the current lease is down to {@code left} tokens. */
@@ -341,11 +341,11 @@ public final class Cell {
 
         /** The estimated arrivals within {@link #HORIZON_NANOS}. */
         long expected(long nowNanos) {
-            double passed = Math.max(0, nowNanos - fadedNanos);
-            faded = faded * Math.exp(-passed / HORIZON_NANOS) + arrivals;
-            fadedNanos = nowNanos;
+            double passed = Math.max(0, nowNanos - decayedNanos);
+            decayed = decayed * Math.exp(-passed / HORIZON_NANOS) + arrivals;
+            decayedNanos = nowNanos;
             arrivals = 0;
-            return (long) Math.ceil(faded);
+            return (long) Math.ceil(decayed);
         }
     }
 }

@@ -90,9 +90,9 @@ final class MemberList {
 
     void dropped(String member, long sentNanos, boolean awake, long awakeNanos) {
         MemberWatch watch = watches.get(member);
-        if (watch != null && sentNanos - begunNanos >= 0 && watch.answered(sentNanos, awake, awakeNanos)) {
+        if (watch != null && sentNanos - begunNanos >= 0 && watch.replied(sentNanos, awake, awakeNanos)) {
             if (sentNanos - changedNanos >= 0 && !watch.isGone()) {
-                watch.toldAll(current);
+                watch.setKnownMembers(current);
             }
             silent.remove(member);
         }
@@ -104,16 +104,16 @@ final class MemberList {
         return watch != null && (silent.contains(member) || watch.isSilent(nowNanos));
     }
 
-    boolean hasAnswered(String member) {
+    boolean hasReplied(String member) {
         MemberWatch watch = watches.get(member);
-        return watch != null && watch.hasAnswered();
+        return watch != null && watch.hasReplied();
     }
 
     /** @param leasesKnown a leaving member need not reply: it has no share and its leases are known */
-    boolean allAnswered(boolean leasesKnown) {
+    boolean allReplied(boolean leasesKnown) {
         for (MemberWatch watch : watches.values()) {
             boolean needless = watch.isGone() || leasesKnown && watch.isRetired();
-            if (!needless && !watch.hasAnswered()) {
+            if (!needless && !watch.hasReplied()) {
                 return false;
             }
         }
@@ -122,7 +122,7 @@ final class MemberList {
 
     /** The age of the latest ping acknowledged by a majority, including this node. */
     long majorityAge(long nowNanos) {
-        Majority majority = new Majority(current.size(), nowNanos);
+        MajorityContact majority = new MajorityContact(current.size(), nowNanos);
         for (String member : current) {
             MemberWatch watch = watches.get(member);
             if (member.equals(self)) {
@@ -179,7 +179,7 @@ final class MemberList {
         for (MemberWatch watch : watches.values()) {
             if (watch.isSilent(nowNanos)) {
                 silent.add(watch.name());
-                found.add(new Timeline.Silent(watch.name(), watch.told(), watch.gainsFrom(nowNanos)));
+                found.add(new Timeline.Silent(watch.name(), watch.knownMembers(), watch.gainsFrom(nowNanos)));
             } else {
                 silent.remove(watch.name());
             }
@@ -191,8 +191,8 @@ final class MemberList {
     /** Members whose share may have been active before they replied to the new owner. */
     List<Timeline.Silent> notSurelyDormant() {
         return watches.values().stream()
-                .filter(watch -> watch.wasAwake() || !watch.hasAnswered() && !watch.isRetired())
-                .map(watch -> new Timeline.Silent(watch.name(), watch.told(), watch.gainedFrom(begunNanos)))
+                .filter(watch -> watch.wasAwake() || !watch.hasReplied() && !watch.isRetired())
+                .map(watch -> new Timeline.Silent(watch.name(), watch.knownMembers(), watch.gainedFrom(begunNanos)))
                 .toList();
     }
 
@@ -204,13 +204,13 @@ final class MemberList {
     }
 
     /** Finds the latest time since which more than half of the members have been in contact. */
-    static final class Majority {
+    static final class MajorityContact {
         private final long[] ages;
         private final int needed;
         private final long nowNanos;
         private int count;
 
-        Majority(int members, long nowNanos) {
+        MajorityContact(int members, long nowNanos) {
             this.ages = new long[members];
             this.needed = members / 2 + 1;
             this.nowNanos = nowNanos;
@@ -242,7 +242,7 @@ final class MemberList {
         private final String name;
         private final LimitTimes times;
         private final long begunNanos;
-        private Set<String> told;
+        private Set<String> knownMembers;
         /** Whether {@link #sureNanos} is valid. */
         private boolean known;
         /** The member has no share from this time until T2 later. */
@@ -252,7 +252,7 @@ final class MemberList {
         private long contactSentNanos;
         private long contactHeardNanos;
         private long echo = Long.MIN_VALUE;
-        private boolean answered;
+        private boolean replied;
         private boolean awake;
         private long awakeNanos;
         private boolean retired;
@@ -262,7 +262,7 @@ final class MemberList {
         /** A member in an unknown state: its share may be active from an earlier owner. */
         MemberWatch(String name, Set<String> members, LimitTimes times, long nowNanos) {
             this.name = name;
-            this.told = members;
+            this.knownMembers = members;
             this.times = times;
             this.begunNanos = nowNanos;
             this.contactHeardNanos = nowNanos;
@@ -273,7 +273,7 @@ final class MemberList {
             MemberWatch watch = new MemberWatch(name, members, times, nowNanos);
             watch.known = true;
             watch.sureNanos = nowNanos;
-            watch.answered = true;
+            watch.replied = true;
             return watch;
         }
 
@@ -281,17 +281,17 @@ final class MemberList {
             return name;
         }
 
-        Set<String> told() {
-            return told;
+        Set<String> knownMembers() {
+            return knownMembers;
         }
 
         /** Applies a membership change that this member may not have seen yet. */
         void membersChanged(Set<String> members) {
-            told = told.stream().filter(members::contains).collect(Collectors.toUnmodifiableSet());
+            knownMembers = knownMembers.stream().filter(members::contains).collect(Collectors.toUnmodifiableSet());
         }
 
-        void toldAll(Set<String> members) {
-            told = members;
+        void setKnownMembers(Set<String> members) {
+            knownMembers = members;
         }
 
         void contact(long sentNanos, long heardNanos, long pongSent) {
@@ -304,12 +304,12 @@ final class MemberList {
         }
 
         /** Records a reply and returns whether it changed the state. */
-        boolean answered(long sentNanos, boolean wasAwake, long wasAwakeNanos) {
-            if (!answered) {
+        boolean replied(long sentNanos, boolean wasAwake, long wasAwakeNanos) {
+            if (!replied) {
                 awake = wasAwake;
                 awakeNanos = wasAwakeNanos;
             }
-            answered = true;
+            replied = true;
             if (known && sentNanos - sureNanos <= 0) {
                 return false;
             }
@@ -338,8 +338,8 @@ final class MemberList {
         }
 
         /** Whether it has replied to this incarnation, or does not need to. */
-        boolean hasAnswered() {
-            return answered;
+        boolean hasReplied() {
+            return replied;
         }
 
         /** Whether its share was active before it replied to the new owner. */
@@ -354,7 +354,7 @@ final class MemberList {
 
         /** Like {@link #gainsFrom}, for the time before it replied to an owner that began at {@code begunNanos}. */
         long gainedFrom(long begunNanos) {
-            return begunNanos - (answered && awakeNanos > 0 ? LimitTimes.longer(awakeNanos) : Timeline.LONG_AGO);
+            return begunNanos - (replied && awakeNanos > 0 ? LimitTimes.longer(awakeNanos) : Timeline.LONG_AGO);
         }
 
         /** When it may start using its share, unless it replies first. */

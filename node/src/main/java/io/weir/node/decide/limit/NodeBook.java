@@ -1,16 +1,16 @@
 package io.weir.node.decide.limit;
 
-import io.weir.node.decide.limit.Cell.Demand;
 import io.weir.node.decide.limit.Cell.Lease;
+import io.weir.node.decide.limit.Cell.LeaseDemand;
 import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Held;
 import io.weir.node.decide.limit.LeaseMessage.Ping;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
 import io.weir.node.decide.limit.LeaseMessage.Return;
+import io.weir.node.decide.limit.Owners.MembershipState;
 import io.weir.node.decide.limit.Owners.OwnerWatch;
-import io.weir.node.decide.limit.Owners.OwnerWatch.Heard;
-import io.weir.node.decide.limit.Owners.Standing;
+import io.weir.node.decide.limit.Owners.OwnerWatch.LastPing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,9 +44,9 @@ public final class NodeBook {
     /** The longest a denial is cached, since tokens may be returned to the owner. */
     private static final long MAX_DENIAL_NANOS = 1_000_000_000;
 
-    private final Standing standing;
+    private final MembershipState membership;
     private final LimitTimes times;
-    private final Runnable poke;
+    private final Runnable wakeUp;
     private final Owners owners;
     private final ConcurrentHashMap<Limit, CellTable> tables = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Cell> calls = new ConcurrentLinkedQueue<>();
@@ -58,12 +58,12 @@ public final class NodeBook {
 
     private record Installed(Cell cell, Lease lease) {}
 
-    /** @param poke called by any thread when {@link #attend} has something to do */
+    /** @param poke called by any thread when {@link #process} has something to do */
     public NodeBook(String self, LimitTimes times, Runnable poke) {
-        this.standing = new Standing(self, times);
+        this.membership = new MembershipState(self, times);
         this.times = times;
-        this.owners = new Owners(standing, times);
-        this.poke = poke;
+        this.owners = new Owners(membership, times);
+        this.wakeUp = poke;
     }
 
     /** The cells of a limit. Any thread. */
@@ -88,22 +88,22 @@ public final class NodeBook {
     }
 
     /** Removes waiting requests that have been decided. */
-    public void answered(Cell cell, long count) {
+    public void decided(Cell cell, long count) {
         cell.demand.waiting -= count;
     }
 
     /** Processes signals from loops, waiting requests and replaced leases. Returns the messages for owners. */
-    public List<LeaseMessage> attend(long nowNanos) {
+    public List<LeaseMessage> process(long nowNanos) {
         for (Cell cell = calls.poll(); cell != null; cell = calls.poll()) {
-            attend(cell, nowNanos);
+            process(cell, nowNanos);
         }
         List<LeaseMessage> out = outbox;
         outbox = new ArrayList<>();
         return out;
     }
 
-    private void attend(Cell cell, long nowNanos) {
-        Demand demand = cell.demand;
+    private void process(Cell cell, long nowNanos) {
+        LeaseDemand demand = cell.demand;
         Lease lease = cell.lease;
         boolean live = lease != null && lease.isLive(nowNanos);
         long left = lease != null && live ? lease.left() : 0;
@@ -121,7 +121,7 @@ public final class NodeBook {
             asking.remove(cell);
             demand.asking = false;
             if (lease != null && live && left == 0) {
-                tellOver(cell, lease, 0);
+                sendReturn(cell, lease, 0);
             }
         }
     }
@@ -134,7 +134,7 @@ public final class NodeBook {
 
     /** The lease size to request: the waiting count for a cold key, otherwise the expected demand. */
     private long wanted(Cell cell, long left, long nowNanos) {
-        Demand demand = cell.demand;
+        LeaseDemand demand = cell.demand;
         boolean lately = demand.everAsked && nowNanos - demand.askedNanos < times.lease();
         long expected = demand.expected(nowNanos);
         long ahead = lately ? ahead(cell.key.limit(), expected) : 0;
@@ -143,16 +143,16 @@ public final class NodeBook {
 
     /** All nodes together prefetch at most a quarter of the bucket, because leased capacity does not refill. */
     private long ahead(Limit limit, long expected) {
-        long most = limit.burst() / (4L * Math.max(1, standing.members.size()));
+        long most = limit.burst() / (4L * Math.max(1, membership.members.size()));
         long ahead = Math.min(expected, most);
         return ahead < MIN_AHEAD ? 0 : ahead;
     }
 
     private void ask(Cell cell, long wanted, long leaseId, long left, long nowNanos) {
-        Demand demand = cell.demand;
+        LeaseDemand demand = cell.demand;
         if (left == 0 && leaseId != 0) {
-            demand.toldOver = leaseId;
-            demand.toldRest = 0;
+            demand.returnedLease = leaseId;
+            demand.returnedTokens = 0;
         }
         if (!demand.asking || nowNanos - demand.firstAskedNanos >= times.askAnew()) {
             demand.firstAskedNanos = nowNanos;
@@ -163,14 +163,14 @@ public final class NodeBook {
         asking.add(cell);
         counts.asks.increment();
         outbox.add(new Ask(
-                cell.key, standing.self, wanted, Math.max(1, demand.waiting), leaseId, left, demand.firstAskedNanos));
+                cell.key, membership.self, wanted, Math.max(1, demand.waiting), leaseId, left, demand.firstAskedNanos));
     }
 
-    private void tellOver(Cell cell, Lease lease, long rest) {
-        if (cell.demand.toldOver != lease.id) {
-            cell.demand.toldOver = lease.id;
-            cell.demand.toldRest = rest;
-            outbox.add(new Return(cell.key, standing.self, lease.id, rest));
+    private void sendReturn(Cell cell, Lease lease, long rest) {
+        if (cell.demand.returnedLease != lease.id) {
+            cell.demand.returnedLease = lease.id;
+            cell.demand.returnedTokens = rest;
+            outbox.add(new Return(cell.key, membership.self, lease.id, rest));
         }
     }
 
@@ -179,7 +179,7 @@ public final class NodeBook {
         CellTable table = tables.get(grant.key().limit());
         byte[] bytes = grant.key().bytes();
         Cell cell = table == null ? null : table.find(bytes, 0, bytes.length);
-        Heard heard = cell == null ? null : cell.owner.heard;
+        LastPing heard = cell == null ? null : cell.owner.heard;
         boolean outdated = heard != null && grant.incarnation() < heard.incarnation();
         if (cell != null && !outdated && grant.isRecall()) {
             recalled(cell, grant.leaseId());
@@ -197,7 +197,7 @@ public final class NodeBook {
 
     /** Handles a recall. A lease whose grant has not arrived yet is returned in full. */
     private void recalled(Cell cell, long leaseId) {
-        Demand demand = cell.demand;
+        LeaseDemand demand = cell.demand;
         Lease lease = cell.lease;
         long rest;
         if (leaseId > demand.lastLease) {
@@ -206,23 +206,23 @@ public final class NodeBook {
         } else if (lease != null && lease.id == leaseId) {
             long drained = lease.drain();
             demand.ended(drained);
-            rest = drained + (demand.toldOver == leaseId ? demand.toldRest : 0);
-        } else if (demand.toldOver == leaseId) {
-            rest = demand.toldRest;
+            rest = drained + (demand.returnedLease == leaseId ? demand.returnedTokens : 0);
+        } else if (demand.returnedLease == leaseId) {
+            rest = demand.returnedTokens;
         } else {
             return;
         }
-        demand.toldOver = leaseId;
-        demand.toldRest = rest;
-        outbox.add(new Return(cell.key, standing.self, leaseId, rest));
+        demand.returnedLease = leaseId;
+        demand.returnedTokens = rest;
+        outbox.add(new Return(cell.key, membership.self, leaseId, rest));
     }
 
     private boolean remember(Cell cell, Grant grant, long nowNanos) {
-        Demand demand = cell.demand;
-        if (grant.askSent() - demand.answeredNanos <= 0) {
+        LeaseDemand demand = cell.demand;
+        if (grant.askSent() - demand.repliedNanos <= 0) {
             return false;
         }
-        demand.answeredNanos = grant.askSent();
+        demand.repliedNanos = grant.askSent();
         if (grant.askSent() == demand.firstAskedNanos) {
             demand.asking = false;
             asking.remove(cell);
@@ -262,12 +262,12 @@ public final class NodeBook {
             cell.demand.ended(rest);
         }
         if (lease.isLive(nowNanos)) {
-            tellOver(cell, lease, rest);
+            sendReturn(cell, lease, rest);
         }
         return rest;
     }
 
-    /** Resends requests and returns expiring leases. Call every few dozen milliseconds, then call {@link #attend}. */
+    /** Resends requests and returns expiring leases. Call every few dozen milliseconds, then call {@link #process}. */
     public void tick(long nowNanos) {
         while (!installed.isEmpty() && !keeps(installed.peek(), nowNanos)) {
             installed.remove();
@@ -299,7 +299,7 @@ public final class NodeBook {
 
     /** Cells are not evicted while the owner is missing, because they track share usage. */
     private boolean isIdle(Cell cell, long nowNanos) {
-        Demand demand = cell.demand;
+        LeaseDemand demand = cell.demand;
         Lease lease = cell.lease;
         return demand.waiting == 0
                 && !demand.asking
@@ -311,7 +311,7 @@ public final class NodeBook {
 
     /** Handles a ping, dropping the share before creating the pong. Empty if the owner is outdated. */
     public Optional<Pong> ping(Ping ping, long nowNanos) {
-        if (!owners.hear(ping, nowNanos)) {
+        if (!owners.onPing(ping, nowNanos)) {
             return Optional.empty();
         }
         List<Held> held = ping.report() && !ping.fenced() ? held(ping.partition(), nowNanos) : List.of();
@@ -336,19 +336,19 @@ public final class NodeBook {
 
     /** Records that a majority confirmed membership in reply to a ping sent at {@code sentNanos}. */
     public void confirmed(long sentNanos) {
-        if (!standing.confirmed || sentNanos - standing.confirmedNanos > 0) {
-            standing.confirmedNanos = sentNanos;
-            standing.confirmed = true;
+        if (!membership.confirmed || sentNanos - membership.confirmedNanos > 0) {
+            membership.confirmedNanos = sentNanos;
+            membership.confirmed = true;
         }
     }
 
     /** Marks this node as leaving. It never uses a share again and reports that in each pong. */
     public void retire() {
-        standing.retired = true;
+        membership.retired = true;
     }
 
     public boolean isRetired() {
-        return standing.retired;
+        return membership.retired;
     }
 
     /** Partitions whose owner has pinged before and is now missing. Any thread. */
@@ -373,8 +373,8 @@ public final class NodeBook {
         return owners.of(partition);
     }
 
-    Standing standing() {
-        return standing;
+    MembershipState membership() {
+        return membership;
     }
 
     LimitTimes times() {
@@ -383,10 +383,10 @@ public final class NodeBook {
 
     void call(Cell cell) {
         calls.add(cell);
-        poke.run();
+        wakeUp.run();
     }
 
-    /** @param counted within the limit, see {@link Standing#isShareCounted} */
+    /** @param counted within the limit, see {@link MembershipState#isShareCounted} */
     void shareUsed(boolean counted) {
         counts.byShare.increment();
         if (!counted) {

@@ -29,10 +29,10 @@ public final class OwnerBook {
     private static final int INCARNATION_SHIFT = 40;
 
     /** For this long after a new owner starts, requests that find a bucket empty wait for a token. */
-    private static final long PATIENCE_NANOS = 5_000_000_000L;
+    private static final long WARM_UP_NANOS = 5_000_000_000L;
 
     /** The same for a partition's first owner. Its buckets are full, but requests queued during placement arrive at once. */
-    private static final long FIRST_PATIENCE_NANOS = 500_000_000L;
+    private static final long FIRST_WARM_UP_NANOS = 500_000_000L;
 
     private static final long FULL_NANOS = Long.MAX_VALUE / 4;
     private static final long FULL_HOUSE_PAUSE = 1_000_000_000;
@@ -42,7 +42,7 @@ public final class OwnerBook {
     private final LimitTimes times;
     private final MemberList members;
     private final Map<BucketKey, Bucket> buckets = new HashMap<>();
-    private final List<Reply> others = new ArrayList<>();
+    private final List<Reply> pendingMessages = new ArrayList<>();
     private final long begunNanos;
     private final boolean resumed;
     private Timeline timeline;
@@ -162,7 +162,7 @@ public final class OwnerBook {
                 List.copyOf(members.current()));
     }
 
-    public void answered(Pong pong, long nowNanos) {
+    public void onPong(Pong pong, long nowNanos) {
         if (pong.partition() != partition || pong.incarnation() != incarnation) {
             return;
         }
@@ -216,18 +216,19 @@ public final class OwnerBook {
     }
 
     private void adopt(Pong pong, long nowNanos) {
-        if (!recovering || resumed || members.hasAnswered(pong.node())) {
+        if (!recovering || resumed || members.hasReplied(pong.node())) {
             return;
         }
         for (Held held : pong.held()) {
             long end = nowNanos + LimitTimes.longer(held.lifeNanos());
             buckets.computeIfAbsent(held.key(), key -> new Bucket(key, timeline))
-                    .adopt(new Bucket.Loan(held.leaseId(), pong.node(), held.left(), end, Bucket.Loan.UNKNOWN, true));
+                    .adopt(new Bucket.GrantedLease(
+                            held.leaseId(), pong.node(), held.left(), end, Bucket.GrantedLease.UNKNOWN, true));
         }
     }
 
     /**
-     * Empty while the owner may not grant or is recalling tokens. The reply then appears in {@link #others}, or the
+     * Empty while the owner may not grant or is recalling tokens. The reply then appears in {@link #pendingMessages}, or the
      * node resends.
      */
     public Optional<Grant> ask(Ask ask, long nowNanos) {
@@ -239,7 +240,7 @@ public final class OwnerBook {
         bucket.settle(timeline, nowNanos);
         bucket.unpark(ask.node());
         if (bucket.lower(ask.leaseId(), ask.left())) {
-            answerParked(bucket, nowNanos);
+            replyToParked(bucket, nowNanos);
         }
         return bucket.hasGranted(ask) ? Optional.empty() : decide(bucket, ask, nowNanos);
     }
@@ -276,7 +277,7 @@ public final class OwnerBook {
             return Optional.of(grant(ask, 0, decision, 0, 0));
         }
         long id = ++nextLease;
-        bucket.adopt(new Bucket.Loan(
+        bucket.adopt(new Bucket.GrantedLease(
                 id,
                 ask.node(),
                 decision.tokens(),
@@ -294,31 +295,31 @@ public final class OwnerBook {
         Limit limit = ask.key().limit();
         boolean isFirst = incarnation == 1;
         boolean isWorthWaiting = limit.ratePerSecond() * Cell.MAX_WAIT_NANOS >= 1e9;
-        return nowNanos - grantsSince < (isFirst ? FIRST_PATIENCE_NANOS : PATIENCE_NANOS)
+        return nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS)
                 && (isWorthWaiting || !isFirst)
                 && ask.waiting() > 0
                 && ask.waiting() <= limit.burst() + limit.ratePerSecond();
     }
 
-    private void recall(BucketKey key, Bucket.Loan loan) {
+    private void recall(BucketKey key, Bucket.GrantedLease loan) {
         // Use an already acknowledged or past time, so that nodes without recall support ignore it.
-        long past = loan.askSent() == Bucket.Loan.UNKNOWN ? members.echo(loan.node()) : loan.askSent();
-        others.add(new Reply(loan.node(), Grant.recall(key, incarnation, loan.id(), past)));
+        long past = loan.askSent() == Bucket.GrantedLease.UNKNOWN ? members.echo(loan.node()) : loan.askSent();
+        pendingMessages.add(new Reply(loan.node(), Grant.recall(key, incarnation, loan.id(), past)));
     }
 
-    private void answerParked(Bucket bucket, long nowNanos) {
+    private void replyToParked(Bucket bucket, long nowNanos) {
         for (Ask ask : bucket.unpark(nowNanos)) {
-            decide(bucket, ask, nowNanos).ifPresent(grant -> others.add(new Reply(ask.node(), grant)));
+            decide(bucket, ask, nowNanos).ifPresent(grant -> pendingMessages.add(new Reply(ask.node(), grant)));
         }
     }
 
     /** Additional messages to send: recalls, and replies to requests that waited for returns. */
-    public List<Reply> others() {
-        if (others.isEmpty()) {
+    public List<Reply> pendingMessages() {
+        if (pendingMessages.isEmpty()) {
             return List.of();
         }
-        List<Reply> out = List.copyOf(others);
-        others.clear();
+        List<Reply> out = List.copyOf(pendingMessages);
+        pendingMessages.clear();
         return out;
     }
 
@@ -348,7 +349,7 @@ public final class OwnerBook {
             bucket.settle(timeline, nowNanos);
             bucket.giveBack(back.leaseId(), back.tokens());
             if (serves(nowNanos)) {
-                answerParked(bucket, nowNanos);
+                replyToParked(bucket, nowNanos);
             }
         }
     }
@@ -357,7 +358,7 @@ public final class OwnerBook {
     public void advance(long nowNanos) {
         if (recovering) {
             boolean over = nowNanos - begunNanos >= LimitTimes.longer(times.lease());
-            if (over || members.allAnswered(resumed)) {
+            if (over || members.allReplied(resumed)) {
                 serve(nowNanos);
             }
         } else {
@@ -395,7 +396,7 @@ public final class OwnerBook {
         if (timeline.isLong()) {
             timeline.shorten();
         }
-        buckets.values().removeIf(bucket -> bucket.isForgettable(timeline, nowNanos));
+        buckets.values().removeIf(bucket -> bucket.isEvictable(timeline, nowNanos));
     }
 
     /** Stops granting permanently and returns the handover state. Empty during recovery, when it is unreliable. */
@@ -424,7 +425,7 @@ public final class OwnerBook {
 
     /** Whether the member has not replied yet, so that its share may be active from an earlier owner. */
     public boolean isUnknown(String member) {
-        return !members.hasAnswered(member);
+        return !members.hasReplied(member);
     }
 
     public boolean isRecovering() {

@@ -3,7 +3,7 @@ package io.weir.node.decide.limit;
 import io.weir.node.decide.limit.LeaseMessage.Held;
 import io.weir.node.decide.limit.LeaseMessage.Ping;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
-import io.weir.node.decide.limit.Owners.OwnerWatch.Heard;
+import io.weir.node.decide.limit.Owners.OwnerWatch.LastPing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #lost}.
  */
 final class Owners {
-    private final Standing standing;
+    private final MembershipState membership;
     private final LimitTimes times;
     private final OwnerWatch[] watches = new OwnerWatch[BucketKey.PARTITIONS];
     private Set<String> lastUnion = Set.of();
 
-    Owners(Standing standing, LimitTimes times) {
-        this.standing = standing;
+    Owners(MembershipState standing, LimitTimes times) {
+        this.membership = standing;
         this.times = times;
         for (int i = 0; i < watches.length; i++) {
             watches[i] = new OwnerWatch();
@@ -33,26 +33,26 @@ final class Owners {
     }
 
     /** Records a ping and drops the share. Returns false if the owner is outdated and gets no reply. */
-    boolean hear(Ping ping, long nowNanos) {
+    boolean onPing(Ping ping, long nowNanos) {
         OwnerWatch owner = watches[ping.partition()];
-        Heard before = owner.heard;
+        LastPing before = owner.heard;
         if (before != null && ping.incarnation() < before.incarnation()) {
             return false;
         }
         if (!ping.fenced()) {
-            owner.hear(heard(ping, nowNanos), times);
+            owner.onPing(heard(ping, nowNanos), times);
         }
         return true;
     }
 
-    private Heard heard(Ping ping, long nowNanos) {
+    private LastPing heard(Ping ping, long nowNanos) {
         long base = ping.echo() == Long.MIN_VALUE ? nowNanos - times.shareEnd() : ping.echo() - ping.lagNanos();
-        return new Heard(ping.incarnation(), nowNanos, base, union(ping.members()));
+        return new LastPing(ping.incarnation(), nowNanos, base, union(ping.members()));
     }
 
     /** Reuses one set for all partitions that report the same members. */
     private Set<String> union(List<String> told) {
-        Set<String> seen = standing.members;
+        Set<String> seen = membership.members;
         if (!lastUnion.containsAll(told) || !lastUnion.containsAll(seen) || isTooLarge(told, seen)) {
             Set<String> union = new TreeSet<>(told);
             union.addAll(seen);
@@ -75,11 +75,11 @@ final class Owners {
         return new Pong(
                 ping.partition(),
                 ping.incarnation(),
-                standing.self,
+                membership.self,
                 ping.fenced(),
                 !ping.fenced() && watches[ping.partition()].wasAwakeLately(times, nowNanos),
                 watches[ping.partition()].awakeNanos(),
-                standing.retired,
+                membership.retired,
                 ping.pingSent(),
                 nowNanos,
                 held);
@@ -87,12 +87,12 @@ final class Owners {
 
     /** Also updates active shares, because a new owner deducts as if they had seen the new members. */
     void members(Set<String> seen) {
-        if (seen.equals(standing.members)) {
+        if (seen.equals(membership.members)) {
             return;
         }
-        standing.members = seen;
+        membership.members = seen;
         for (OwnerWatch owner : watches) {
-            Heard heard = owner.heard;
+            LastPing heard = owner.heard;
             if (heard != null && !heard.members().containsAll(seen)) {
                 owner.heard = heard.seeing(seen);
             }
@@ -118,7 +118,7 @@ final class Owners {
     List<Integer> lost(long missingNanos, long nowNanos) {
         List<Integer> found = new ArrayList<>();
         for (int i = 0; i < watches.length; i++) {
-            Heard heard = watches[i].heard;
+            LastPing heard = watches[i].heard;
             if (heard != null && nowNanos - heard.lastNanos() >= missingNanos) {
                 found.add(i);
             }
@@ -134,7 +134,7 @@ final class Owners {
      */
     static final class OwnerWatch {
         /** The last ping; null before the first. */
-        volatile @Nullable Heard heard;
+        volatile @Nullable LastPing heard;
 
         /** Whether a share was active and then dropped, last at {@link #droppedNanos}. */
         private boolean dropped;
@@ -149,17 +149,17 @@ final class Owners {
          * @param baseNanos the start of T3: the node's last majority contact through the owner
          * @param members all that may have a share, in the owner's or this node's view
          */
-        record Heard(long incarnation, long lastNanos, long baseNanos, Set<String> members) {
-            Heard seeing(Set<String> more) {
+        record LastPing(long incarnation, long lastNanos, long baseNanos, Set<String> members) {
+            LastPing seeing(Set<String> more) {
                 Set<String> all = new TreeSet<>(members);
                 all.addAll(more);
-                return new Heard(incarnation, lastNanos, baseNanos, all);
+                return new LastPing(incarnation, lastNanos, baseNanos, all);
             }
         }
 
         /** Control side. Records a ping and drops any active share. */
-        void hear(Heard next, LimitTimes times) {
-            Heard before = heard;
+        void onPing(LastPing next, LimitTimes times) {
+            LastPing before = heard;
             if (before != null && isLost(before, times, next.lastNanos())) {
                 long earlier = wasAwakeLately(times, next.lastNanos()) ? awakeNanos : 0;
                 awakeNanos = earlier + next.lastNanos() - before.lastNanos() - times.wake() + 1;
@@ -182,13 +182,13 @@ final class Owners {
         }
 
         /** No ping for T2. */
-        static boolean isLost(@Nullable Heard heard, LimitTimes times, long nowNanos) {
+        static boolean isLost(@Nullable LastPing heard, LimitTimes times, long nowNanos) {
             return heard != null && nowNanos - heard.lastNanos() >= times.wake();
         }
     }
 
     /** The membership state that governs this node's standing shares. Written by the control side, read by loops. */
-    static final class Standing {
+    static final class MembershipState {
         final String self;
         final LimitTimes times;
 
@@ -204,7 +204,7 @@ final class Owners {
         /** The node is leaving and never activates a share again. */
         volatile boolean retired;
 
-        Standing(String self, LimitTimes times) {
+        MembershipState(String self, LimitTimes times) {
             this.self = self;
             this.times = times;
         }
@@ -213,7 +213,7 @@ final class Owners {
          * Whether other nodes still reserve this node's share of the partition. After that it exceeds the limit, since the
          * node may have been removed.
          */
-        boolean isShareCounted(OwnerWatch.Heard heard, long nowNanos) {
+        boolean isShareCounted(OwnerWatch.LastPing heard, long nowNanos) {
             return nowNanos - (heard.baseNanos() + times.shareEnd()) < 0
                     || confirmed && nowNanos - (confirmedNanos + times.confirmed()) < 0;
         }

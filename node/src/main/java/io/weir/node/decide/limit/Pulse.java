@@ -1,6 +1,6 @@
 package io.weir.node.decide.limit;
 
-import io.weir.node.decide.limit.MemberList.Majority;
+import io.weir.node.decide.limit.MemberList.MajorityContact;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class Pulse {
      *
      * @param member whether it considers this node a member
      */
-    public record Answer(String node, long pingSent, long pongSent, boolean fenced, boolean member, boolean retired) {}
+    public record Reply(String node, long pingSent, long pongSent, boolean fenced, boolean member, boolean retired) {}
 
     public Pulse(String self, LimitTimes times, long nowNanos) {
         this.self = self;
@@ -77,7 +77,7 @@ public final class Pulse {
         return members.keySet();
     }
 
-    public void answered(Answer answer, long heardNanos) {
+    public void onReply(Reply answer, long heardNanos) {
         if (!members.containsKey(answer.node())) {
             return;
         }
@@ -90,7 +90,7 @@ public final class Pulse {
         beats.put(answer.node(), after(before, answer, heardNanos));
     }
 
-    private Beat after(Beat before, Answer answer, long heardNanos) {
+    private Beat after(Beat before, Reply answer, long heardNanos) {
         boolean dropped = !answer.fenced();
         boolean goesOn = before.dropped() && heardNanos - before.droppedSent() < times.silent();
         return new Beat(
@@ -121,7 +121,7 @@ public final class Pulse {
 
     private long majorityAge(Predicate<Beat> counts, ToLongFunction<Beat> at, long nowNanos) {
         Map<String, Long> all = members;
-        Majority majority = new Majority(Math.max(1, all.size()), nowNanos);
+        MajorityContact majority = new MajorityContact(Math.max(1, all.size()), nowNanos);
         for (String member : all.keySet()) {
             Beat beat = beats.get(member);
             if (member.equals(self)) {
@@ -157,14 +157,14 @@ public final class Pulse {
      */
     public void feed(OwnerBook owner, long sinceNanos, long nowNanos) {
         // Replies first: a membership change settles the buckets, and members without a reply count as silent.
-        feedAnswers(owner, sinceNanos, nowNanos);
+        feedReplies(owner, sinceNanos, nowNanos);
         if (owner.changeMembers(members, nowNanos)) {
-            feedAnswers(owner, sinceNanos, nowNanos);
+            feedReplies(owner, sinceNanos, nowNanos);
             owner.membersChanged(nowNanos);
         }
     }
 
-    private void feedAnswers(OwnerBook owner, long sinceNanos, long nowNanos) {
+    private void feedReplies(OwnerBook owner, long sinceNanos, long nowNanos) {
         beats.forEach((member, beat) -> {
             owner.contact(member, beat.contactSent(), beat.contactHeard(), beat.pongSent());
             if (beat.retired()) {

@@ -1,6 +1,6 @@
 package io.weir.node.decide.limit;
 
-import io.weir.node.decide.limit.BucketKey.Shares;
+import io.weir.node.decide.limit.BucketKey.StandingShares;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -115,7 +115,7 @@ final class Timeline {
         for (Silent one : silent) {
             double gained =
                     key.limit().ratePerSecond() * LimitTimes.longer(Math.max(0, nanos - one.gainsFromNanos())) / 1e9;
-            sum += Shares.of(key, one.member(), one.told()) * Math.min(burst, gained);
+            sum += StandingShares.of(key, one.member(), one.told()) * Math.min(burst, gained);
         }
         return Math.min(burst, sum);
     }
@@ -128,7 +128,7 @@ final class Timeline {
         }
         double sum = 0;
         for (Silent one : silent) {
-            sum += Shares.of(key, one.member(), one.told());
+            sum += StandingShares.of(key, one.member(), one.told());
         }
         // Thirds do not add up to 1 exactly.
         return sum > 1 - 1e-9 ? 1 : sum;

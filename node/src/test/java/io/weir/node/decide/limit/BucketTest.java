@@ -140,7 +140,7 @@ class BucketTest {
     private static void lease(Bucket bucket, long id, long tokens, long now) {
         long taken = tokens == 30 ? bucket.take("a", 30, now).tokens() : tokens;
         if (taken > 0) {
-            bucket.adopt(new Bucket.Loan(id, "a", taken, now + LEASE, now, true));
+            bucket.adopt(new Bucket.GrantedLease(id, "a", taken, now + LEASE, now, true));
         }
     }
 }

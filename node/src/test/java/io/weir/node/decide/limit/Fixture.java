@@ -41,9 +41,9 @@ final class Fixture {
     /** All those members get a ping and answer it at once. */
     static void ping(OwnerBook owner, long now, NodeBook... nodes) {
         for (NodeBook node : nodes) {
-            Ping ping = owner.ping(node.standing().self, now);
+            Ping ping = owner.ping(node.membership().self, now);
             Optional<Pong> pong = node.ping(ping, now);
-            pong.ifPresent(answer -> owner.answered(answer, now));
+            pong.ifPresent(answer -> owner.onPong(answer, now));
         }
         owner.advance(now);
     }
@@ -51,7 +51,7 @@ final class Fixture {
     /** What the node has to say reaches the owner, and the owner's answers the node, without delay. */
     static List<Grant> exchange(NodeBook node, OwnerBook owner, long now) {
         List<Grant> grants = new ArrayList<>();
-        for (LeaseMessage message : node.attend(now)) {
+        for (LeaseMessage message : node.process(now)) {
             if (message instanceof Ask ask) {
                 owner.ask(ask, now).ifPresent(grants::add);
             } else if (message instanceof Return back) {
@@ -66,7 +66,7 @@ final class Fixture {
     static long request(NodeBook node, OwnerBook owner, Cell cell, long count, long now) {
         node.await(cell, count);
         exchange(node, owner, now);
-        node.answered(cell, count);
+        node.decided(cell, count);
         return admit(cell, count, now);
     }
 
@@ -87,7 +87,7 @@ final class Fixture {
     static OwnerBook owner(BucketKey key, long now, NodeBook... nodes) {
         Set<String> names = new java.util.TreeSet<>();
         for (NodeBook node : nodes) {
-            names.add(node.standing().self);
+            names.add(node.membership().self);
         }
         OwnerBook owner = OwnerBook.first(key.partition(), 1, "a", names, TIMES, now);
         ping(owner, now, nodes);

@@ -28,7 +28,7 @@ class NodeBookTest {
         Cell cell = Fixture.cell(a, KEY, 0);
         assertThat(cell.admit(0)).isEqualTo(Cell.WAIT);
         a.await(cell, 3);
-        assertThat(a.attend(0)).singleElement().isInstanceOfSatisfying(Ask.class, ask -> assertThat(ask.wanted())
+        assertThat(a.process(0)).singleElement().isInstanceOfSatisfying(Ask.class, ask -> assertThat(ask.wanted())
                 .isEqualTo(3));
     }
 
@@ -57,7 +57,7 @@ class NodeBookTest {
             if (admission == Cell.WAIT) {
                 a.await(cell, 1);
                 exchange(a, of, ms(at));
-                a.answered(cell, 1);
+                a.decided(cell, 1);
                 admission = cell.admit(ms(at));
             }
             exchange(a, of, ms(at));
@@ -90,11 +90,11 @@ class NodeBookTest {
         Cell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 16);
         exchange(a, owner, ms(1));
-        a.answered(cell, 16);
+        a.decided(cell, 16);
         admit(cell, 11, ms(20));
-        assertThat(a.attend(ms(20))).isEmpty();
+        assertThat(a.process(ms(20))).isEmpty();
         admit(cell, 1, ms(20));
-        assertThat(a.attend(ms(20))).singleElement().isInstanceOfSatisfying(Ask.class, ask -> {
+        assertThat(a.process(ms(20))).singleElement().isInstanceOfSatisfying(Ask.class, ask -> {
             assertThat(ask.left()).isEqualTo(4);
             assertThat(ask.wanted()).isPositive();
         });
@@ -105,10 +105,10 @@ class NodeBookTest {
         Cell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 6);
         exchange(a, owner, ms(1));
-        a.answered(cell, 6);
+        a.decided(cell, 6);
         admit(cell, 5, ms(2));
         exchange(a, owner, ms(2));
-        List<LeaseMessage> said = a.attend(ms(3));
+        List<LeaseMessage> said = a.process(ms(3));
         assertThat(said).singleElement().isInstanceOfSatisfying(Return.class, back -> assertThat(back.tokens())
                 .isEqualTo(1));
     }
@@ -127,17 +127,17 @@ class NodeBookTest {
     void aRecalledLeaseIsReturnedAndOneThatHasNotArrivedIsVoid() {
         Cell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
-        Ask ask = (Ask) a.attend(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).get(0);
         Grant first = owner.ask(ask, ms(1)).orElseThrow();
         a.granted(first, ms(1));
         admit(cell, 1, ms(2));
         a.granted(Grant.recall(KEY, 1, first.leaseId(), first.askSent()), ms(3));
-        assertThat(a.attend(ms(3))).contains(new Return(KEY, "a", first.leaseId(), 2));
+        assertThat(a.process(ms(3))).contains(new Return(KEY, "a", first.leaseId(), 2));
         assertThat(cell.admit(ms(3))).isEqualTo(Cell.WAIT);
 
         Grant second = new Grant(KEY, 1, first.leaseId() + 1, 5, ms(500), 0, ms(3), 0);
         a.granted(Grant.recall(KEY, 1, second.leaseId(), second.askSent()), ms(4));
-        assertThat(a.attend(ms(4))).contains(new Return(KEY, "a", second.leaseId(), Long.MAX_VALUE));
+        assertThat(a.process(ms(4))).contains(new Return(KEY, "a", second.leaseId(), Long.MAX_VALUE));
         a.granted(second, ms(5));
         assertThat(cell.admit(ms(5))).isEqualTo(Cell.WAIT);
     }
@@ -147,7 +147,7 @@ class NodeBookTest {
         Cell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 4);
         exchange(a, owner, ms(1));
-        a.answered(cell, 4);
+        a.decided(cell, 4);
         admit(cell, 1, ms(2));
         a.tick(ms(402));
         exchange(a, owner, ms(402));
@@ -182,7 +182,7 @@ class NodeBookTest {
     void anEndlessPauseIsADenial() {
         Cell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 1);
-        Ask ask = (Ask) a.attend(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).get(0);
         a.granted(new Grant(KEY, 1, 0, 0, 0, Long.MAX_VALUE, ask.askSent(), 0), ms(1));
         assertThat(cell.admit(ms(1))).isLessThan(Cell.WAIT);
     }
@@ -191,7 +191,7 @@ class NodeBookTest {
     void aDoubledGrantIsInstalledOnce() {
         Cell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
-        Ask ask = (Ask) a.attend(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).get(0);
         Grant grant = owner.ask(ask, ms(1)).orElseThrow();
         assertThat(a.granted(grant, ms(1))).isSameAs(cell);
         assertThat(a.granted(grant, ms(1))).isNull();
@@ -202,7 +202,7 @@ class NodeBookTest {
     void aGrantOfAnOlderIncarnationIsIgnoredOnceTheNodeHasReportedToANewOne() {
         Cell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
-        Ask ask = (Ask) a.attend(ms(1)).get(0);
+        Ask ask = (Ask) a.process(ms(1)).get(0);
         Grant late = owner.ask(ask, ms(1)).orElseThrow();
         OwnerBook next = OwnerBook.recover(KEY.partition(), 2, "b", Fixture.ABC, Fixture.TIMES, ms(2));
         ping(next, ms(2), a, b, c);

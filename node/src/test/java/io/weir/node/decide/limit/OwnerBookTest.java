@@ -50,9 +50,10 @@ class OwnerBookTest {
         OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
         Grant held = owner.ask(ask(KEY, "a", 30, 7), ms(1)).orElseThrow();
         assertThat(owner.ask(ask(KEY, "b", 1, ms(2)), ms(2))).isEmpty();
-        assertThat(owner.others()).containsExactly(new OwnerBook.Reply("a", Grant.recall(KEY, 1, held.leaseId(), 7)));
+        assertThat(owner.pendingMessages())
+                .containsExactly(new OwnerBook.Reply("a", Grant.recall(KEY, 1, held.leaseId(), 7)));
         owner.returned(new LeaseMessage.Return(KEY, "a", held.leaseId(), 12), ms(3));
-        assertThat(owner.others()).singleElement().satisfies(reply -> {
+        assertThat(owner.pendingMessages()).singleElement().satisfies(reply -> {
             assertThat(reply.node()).isEqualTo("b");
             assertThat(reply.grant().tokens()).isEqualTo(1);
         });
@@ -64,7 +65,7 @@ class OwnerBookTest {
         owner.ask(ask(KEY, "a", 30, 0), ms(1));
         assertThat(owner.ask(ask(KEY, "b", 1, ms(2)), ms(2))).isEmpty();
         assertThat(owner.ask(ask(KEY, "b", 1, ms(102)), ms(102))).isEmpty();
-        assertThat(owner.others()).as("asked twice").hasSize(2);
+        assertThat(owner.pendingMessages()).as("asked twice").hasSize(2);
         assertThat(owner.ask(ask(KEY, "b", 1, ms(202)), ms(202)).orElseThrow().tokens())
                 .isZero();
     }
@@ -88,9 +89,9 @@ class OwnerBookTest {
         BucketKey slow = BucketKey.of(Fixture.limit(0.5, 5), "k");
         Cell cell = Fixture.cell(b, slow, 0);
         b.await(cell, 1);
-        List<LeaseMessage> asks = new ArrayList<>(b.attend(ms(1)));
+        List<LeaseMessage> asks = new ArrayList<>(b.process(ms(1)));
         b.tick(ms(101));
-        asks.addAll(b.attend(ms(101)));
+        asks.addAll(b.process(ms(101)));
         OwnerBook owner = Fixture.owner(slow, ms(102), a, b, c);
         List<Long> granted = asks.stream()
                 .map(ask -> owner.ask((LeaseMessage.Ask) ask, ms(103))
@@ -181,8 +182,8 @@ class OwnerBookTest {
         // Another machine, another clock.
         OwnerBook after = OwnerBook.resume(carry, 2, "b", ABC, TIMES, ms(700_000), ms(700_000));
         for (NodeBook node : List.of(a, b, c)) {
-            LeaseMessage.Ping ping = after.ping(node.standing().self, ms(700_001));
-            after.answered(node.ping(ping, ms(12)).orElseThrow(), ms(700_001));
+            LeaseMessage.Ping ping = after.ping(node.membership().self, ms(700_001));
+            after.onPong(node.ping(ping, ms(12)).orElseThrow(), ms(700_001));
         }
         OwnerBook.View view = after.view(KEY, ms(700_001));
         assertThat(view.tokens()).isBetween(20.0, 20.2);
@@ -252,7 +253,7 @@ class OwnerBookTest {
         pulse.feed(owner, 0, 0);
         for (long at = 100; at <= 5_000; at += 100) {
             for (String member : ABC) {
-                pulse.answered(new Pulse.Answer(member, ms(at), at, false, true, false), ms(at + 1));
+                pulse.onReply(new Pulse.Reply(member, ms(at), at, false, true, false), ms(at + 1));
             }
         }
         pulse.members(List.of("a", "b", "c", "d"), ms(5_001));
@@ -267,7 +268,7 @@ class OwnerBookTest {
         OwnerBook owner = OwnerBook.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         for (long at = 0; at <= 3_000; at += 100) {
             for (String member : at <= 1_000 ? ABC : List.of("a", "b")) {
-                pulse.answered(new Pulse.Answer(member, ms(at), at, false, true, member.equals("c")), ms(at + 1));
+                pulse.onReply(new Pulse.Reply(member, ms(at), at, false, true, member.equals("c")), ms(at + 1));
             }
             if (at == 1_000) {
                 pulse.members(List.of("a", "b"), ms(at + 2));

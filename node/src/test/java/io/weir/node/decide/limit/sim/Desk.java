@@ -106,7 +106,7 @@ final class Desk {
             stoppedNanos = now;
         }
         Optional<Pong> pong = owner == null ? Optional.empty() : hear(pings, owner, now);
-        Pulse.Answer answer = new Pulse.Answer(
+        Pulse.Reply answer = new Pulse.Reply(
                 self.name(),
                 pings.sent(),
                 now,
@@ -130,13 +130,13 @@ final class Desk {
         return self.book().ping(ping, now);
     }
 
-    private void answered(Pulse.Answer answer, @Nullable OwnerSeat owner, Optional<Pong> pong, boolean report) {
+    private void answered(Pulse.Reply answer, @Nullable OwnerSeat owner, Optional<Pong> pong, boolean report) {
         long now = self.now();
         world.trace(self, self, answer);
         if (owner != null && pong.isEmpty()) {
             owner.outdated();
         }
-        pulse.answered(world.slip().arriving(answer), now);
+        pulse.onReply(world.slip().arriving(answer), now);
         if (owner != null && report) {
             pong.ifPresent(held -> world.wire().send(self, self, () -> owner.answered(held)));
         }

@@ -78,7 +78,7 @@ final class OwnerSeat {
     /** A member tells what it holds. */
     void answered(Pong pong) {
         if (!stopped) {
-            book.answered(world.slip().ignoresRemoval() ? asMine(pong) : pong, node.now());
+            book.onPong(world.slip().ignoresRemoval() ? asMine(pong) : pong, node.now());
             now();
             recovered();
         }
@@ -130,7 +130,7 @@ final class OwnerSeat {
     }
 
     private void sendOthers() {
-        for (OwnerBook.Reply reply : book.others()) {
+        for (OwnerBook.Reply reply : book.pendingMessages()) {
             Grant grant = reply.grant();
             if (grant.tokens() > 0) {
                 Ask ask = new Ask(grant.key(), reply.node(), grant.tokens(), 0, 0, 0, grant.askSent());

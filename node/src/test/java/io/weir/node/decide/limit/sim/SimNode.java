@@ -96,7 +96,7 @@ final class SimNode {
 
     private void attend() {
         attending = false;
-        for (LeaseMessage message : book.attend(now())) {
+        for (LeaseMessage message : book.process(now())) {
             for (LeaseMessage said : world.slip().saying(message)) {
                 say(said);
             }

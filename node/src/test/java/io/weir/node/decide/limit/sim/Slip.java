@@ -28,7 +28,7 @@ interface Slip {
     }
 
     /** As an answer to a ping arrives at the node of the owner. */
-    default Pulse.Answer arriving(Pulse.Answer answer) {
+    default Pulse.Reply arriving(Pulse.Reply answer) {
         return answer;
     }
 

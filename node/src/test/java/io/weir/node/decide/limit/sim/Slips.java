@@ -33,8 +33,8 @@ enum Slips implements Slip {
     /** A member counts as heard half a second later than the ping was sent that it answered. */
     AN_OWNER_DEDUCTS_WOKEN_SHARES_LATE {
         @Override
-        public Pulse.Answer arriving(Pulse.Answer answer) {
-            return new Pulse.Answer(
+        public Pulse.Reply arriving(Pulse.Reply answer) {
+            return new Pulse.Reply(
                     answer.node(),
                     answer.pingSent() + LATE,
                     answer.pongSent(),

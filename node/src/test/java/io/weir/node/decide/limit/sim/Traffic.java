@@ -140,7 +140,7 @@ final class Traffic {
                 node.book().await(cell, 0);
                 return;
             }
-            node.book().answered(cell, 1);
+            node.book().decided(cell, 1);
             waiting.remove();
             if (answer >= 0) {
                 admitted();
