@@ -1,7 +1,7 @@
 package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy;
-import io.weir.node.control.limit.DeskCommand.Own;
+import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.control.limit.LimitNode.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
@@ -64,7 +64,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private final AtomicBoolean placing = new AtomicBoolean();
     private volatile long placeUntilNanos;
     private volatile boolean placed = true;
-    private volatile @Nullable ActorRef<DeskCommand> agent;
+    private volatile @Nullable ActorRef<LimitAgentCommand> agent;
 
     private ClusterLimits(ActorSystem<?> system, LimitTimes times) {
         this.system = system;
@@ -91,7 +91,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     /** Usable at once. Until the node is a member, waiting requests are decided as if the owner were unavailable. */
     public static ClusterLimits start(ActorSystem<?> system) {
         ClusterLimits limits = new ClusterLimits(system, LimitTimes.DEFAULT);
-        ActorRef<DeskCommand> desk = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
+        ActorRef<LimitAgentCommand> desk = system.systemActorOf(limits.agent(), "weir-limit-desk", Props.empty());
         limits.agent = desk;
         CoordinatedShutdown.get(system.classicSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeClusterShutdown(), "weir-limit-rest", () -> {
@@ -101,13 +101,13 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         return limits;
     }
 
-    private Behavior<DeskCommand> agent() {
+    private Behavior<LimitAgentCommand> agent() {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            ActorRef<DeskCommand> self = context.getSelf();
+            ActorRef<LimitAgentCommand> self = context.getSelf();
             // A well-known path, so that other nodes need no lookup.
             ActorRef<LimitDeskMessage> wire = system.systemActorOf(
                     Behaviors.receiveMessage(message -> {
-                        self.tell(new DeskCommand.Wire(message));
+                        self.tell(new LimitAgentCommand.Wire(message));
                         return Behaviors.same();
                     }),
                     Pinging.WIRE,
@@ -129,14 +129,14 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     }
 
     private void wakeAgent() {
-        ActorRef<DeskCommand> known = agent;
+        ActorRef<LimitAgentCommand> known = agent;
         if (known != null && !called.getAndSet(true)) {
             known.tell(Own.ATTEND);
         }
     }
 
     private void pingSoon() {
-        ActorRef<DeskCommand> known = agent;
+        ActorRef<LimitAgentCommand> known = agent;
         if (known != null && !pingWanted.getAndSet(true)) {
             known.tell(Own.PING_SOON);
         }
@@ -147,7 +147,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
      * that first requests need not wait for placement. Any thread.
      */
     public void live(boolean hasLimits) {
-        ActorRef<DeskCommand> known = agent;
+        ActorRef<LimitAgentCommand> known = agent;
         boolean first = !configured.getAndSet(true);
         if (hasLimits && known != null && !placing.getAndSet(true)) {
             if (first) {

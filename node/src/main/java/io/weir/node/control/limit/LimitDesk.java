@@ -1,6 +1,6 @@
 package io.weir.node.control.limit;
 
-import io.weir.node.control.limit.DeskCommand.Own;
+import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.Limit;
@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * This node's rate limit agent. Requests leases from owners in per-partition batches, decides waiting requests, sends
  * pings for local partitions and replies to other nodes' pings. It is the only writer of the {@link NodeBook}.
  */
-final class LimitDesk extends AbstractBehavior<DeskCommand> {
+final class LimitDesk extends AbstractBehavior<LimitAgentCommand> {
     static final Duration TICK = Duration.ofMillis(20);
     static final Duration SWEEP = Duration.ofSeconds(1);
 
@@ -39,7 +39,7 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
 
     /** @param called set by the sender of {@link Own#ATTEND} */
     LimitDesk(
-            ActorContext<DeskCommand> context,
+            ActorContext<LimitAgentCommand> context,
             NodeBook book,
             WaitingRoom room,
             Pinging pinging,
@@ -58,9 +58,9 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
     }
 
     @Override
-    public Receive<DeskCommand> createReceive() {
+    public Receive<LimitAgentCommand> createReceive() {
         return newReceiveBuilder()
-                .onMessage(DeskCommand.Wire.class, heard -> then(() -> onMessage(heard.message())))
+                .onMessage(LimitAgentCommand.Wire.class, heard -> then(() -> onMessage(heard.message())))
                 .onMessageEquals(Own.ATTEND, () -> then(this::drainQueues))
                 .onMessageEquals(Own.TICK, () -> then(this::tick))
                 .onMessageEquals(Own.PING, () -> then(this::ping))
@@ -71,7 +71,7 @@ final class LimitDesk extends AbstractBehavior<DeskCommand> {
                 .build();
     }
 
-    private Behavior<DeskCommand> then(Runnable effect) {
+    private Behavior<LimitAgentCommand> then(Runnable effect) {
         effect.run();
         return this;
     }

@@ -3,11 +3,11 @@ package io.weir.node.control.limit;
 import io.weir.protocol.cluster.LimitDeskMessage;
 
 /** The protocol of a node's limit agent. */
-sealed interface DeskCommand {
+sealed interface LimitAgentCommand {
     /** A message from an owner or another agent. */
-    record Wire(LimitDeskMessage message) implements DeskCommand {}
+    record Wire(LimitDeskMessage message) implements LimitAgentCommand {}
 
-    enum Own implements DeskCommand {
+    enum Own implements LimitAgentCommand {
         /** Event loops have queued work. */
         ATTEND,
         /** Resends lease requests and re-evaluates waiting requests. */
