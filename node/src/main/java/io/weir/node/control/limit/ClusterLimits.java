@@ -112,11 +112,11 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                     }),
                     Pinging.WIRE,
                     Props.empty());
-            timers.startTimerAtFixedRate(Own.TICK, LimitDesk.TICK);
+            timers.startTimerAtFixedRate(Own.TICK, LimitAgent.TICK);
             timers.startTimerAtFixedRate(Own.PING, Duration.ofNanos(node.times().ping()));
-            timers.startTimerAtFixedRate(Own.SWEEP, LimitDesk.SWEEP);
+            timers.startTimerAtFixedRate(Own.SWEEP, LimitAgent.SWEEP);
             self.tell(Own.PING);
-            return new LimitDesk(
+            return new LimitAgent(
                     context,
                     book,
                     room,

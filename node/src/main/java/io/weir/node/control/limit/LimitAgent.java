@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * This node's rate limit agent. Requests leases from owners in per-partition batches, decides waiting requests, sends
  * pings for local partitions and replies to other nodes' pings. It is the only writer of the {@link NodeBook}.
  */
-final class LimitDesk extends AbstractBehavior<LimitAgentCommand> {
+final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
     static final Duration TICK = Duration.ofMillis(20);
     static final Duration SWEEP = Duration.ofSeconds(1);
 
@@ -38,7 +38,7 @@ final class LimitDesk extends AbstractBehavior<LimitAgentCommand> {
     private boolean leaving;
 
     /** @param called set by the sender of {@link Own#ATTEND} */
-    LimitDesk(
+    LimitAgent(
             ActorContext<LimitAgentCommand> context,
             NodeBook book,
             WaitingRoom room,
