@@ -2,7 +2,7 @@ package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy;
 import io.weir.node.control.limit.LimitAgentCommand.Own;
-import io.weir.node.control.limit.LimitNode.OwnedPartitions;
+import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.Cell;
@@ -55,7 +55,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     private final ActorSystem<?> system;
     private final NodeBook book;
-    private final LimitNode node;
+    private final LimitNodeContext node;
     private final WaitingRoom room;
     private final ActorRef<LimitEnvelope> region;
     private final AtomicBoolean called = new AtomicBoolean();
@@ -71,7 +71,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         String self = Cluster.get(system).selfMember().uniqueAddress().toString();
         this.book = new NodeBook(self, times, this::wakeAgent);
         this.room = new WaitingRoom(book);
-        this.node = new LimitNode(
+        this.node = new LimitNodeContext(
                 self,
                 times,
                 new Pulse(self, times, System.nanoTime()),

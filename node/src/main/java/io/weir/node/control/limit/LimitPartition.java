@@ -1,6 +1,6 @@
 package io.weir.node.control.limit;
 
-import io.weir.node.control.limit.LimitNode.OwnedPartitions;
+import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.limit.LimitPartitionCommand.Own;
 import io.weir.node.decide.limit.Carry;
 import io.weir.node.decide.limit.OwnerBook;
@@ -34,7 +34,7 @@ final class LimitPartition {
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final int partition;
-    private final LimitNode node;
+    private final LimitNodeContext node;
     private final ActorContext<LimitPartitionCommand> context;
     private final TimerScheduler<LimitPartitionCommand> timers;
     private final StashBuffer<LimitPartitionCommand> waiting;
@@ -49,7 +49,7 @@ final class LimitPartition {
 
     private LimitPartition(
             int partition,
-            LimitNode node,
+            LimitNodeContext node,
             ActorContext<LimitPartitionCommand> context,
             TimerScheduler<LimitPartitionCommand> timers,
             StashBuffer<LimitPartitionCommand> waiting,
@@ -65,7 +65,7 @@ final class LimitPartition {
         this.counterKey = GCounterKey.create("weir-limit-incarnation-" + partition);
     }
 
-    static Behavior<LimitPartitionCommand> create(int partition, LimitNode node) {
+    static Behavior<LimitPartitionCommand> create(int partition, LimitNodeContext node) {
         return Behaviors.withStash(
                 MAX_WAITING,
                 stash -> Behaviors.setup(

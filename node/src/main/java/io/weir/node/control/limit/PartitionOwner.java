@@ -1,6 +1,6 @@
 package io.weir.node.control.limit;
 
-import io.weir.node.control.limit.LimitNode.OwnedPartitions;
+import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.limit.LimitPartitionCommand.Own;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.Carry;
@@ -40,7 +40,7 @@ final class PartitionOwner {
     /** The newest incarnation wins, regardless of wall clocks. */
     private static final LWWRegister.Clock<LimitCarry> BY_INCARNATION = new ByIncarnation();
 
-    private final LimitNode node;
+    private final LimitNodeContext node;
     private final OwnedPartitions.Owned owned;
     private final OwnerBook book;
     private final long sinceNanos;
@@ -56,7 +56,7 @@ final class PartitionOwner {
     }
 
     PartitionOwner(
-            LimitNode node,
+            LimitNodeContext node,
             OwnedPartitions.Owned owned,
             OwnerBook book,
             long sinceNanos,

@@ -1,6 +1,6 @@
 package io.weir.node.control.limit;
 
-import io.weir.node.control.limit.LimitNode.OwnedPartitions.Owned;
+import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions.Owned;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
@@ -45,7 +45,7 @@ final class Pinging {
 
     private final ActorSystem<?> system;
     private final NodeBook book;
-    private final LimitNode node;
+    private final LimitNodeContext node;
     private final Map<String, ActorRef<LimitDeskMessage>> peers;
     /** The last pings of each member that were not fenced. */
     private final Map<String, Pings> lastPings = new HashMap<>();
@@ -57,7 +57,7 @@ final class Pinging {
     private boolean placing;
 
     /** @param wanted set when an extra ping is requested, to coalesce partitions that start or stop together */
-    Pinging(ActorSystem<?> system, NodeBook book, LimitNode node, AtomicBoolean wanted) {
+    Pinging(ActorSystem<?> system, NodeBook book, LimitNodeContext node, AtomicBoolean wanted) {
         this.wanted = wanted;
         this.system = system;
         this.book = book;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param agents the agents of all members, by name
  * @param pingSoon triggers an immediate ping
  */
-record LimitNode(
+record LimitNodeContext(
         String self,
         LimitTimes times,
         Pulse heartbeats,
