@@ -110,7 +110,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                         self.tell(new LimitAgentCommand.Wire(message));
                         return Behaviors.same();
                     }),
-                    Pinging.WIRE,
+                    LimitPinger.WIRE,
                     Props.empty());
             timers.startTimerAtFixedRate(Own.TICK, LimitAgent.TICK);
             timers.startTimerAtFixedRate(Own.PING, Duration.ofNanos(node.times().ping()));
@@ -120,7 +120,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                     context,
                     book,
                     room,
-                    new Pinging(system, book, node, pingWanted),
+                    new LimitPinger(system, book, node, pingWanted),
                     called,
                     region,
                     wire,

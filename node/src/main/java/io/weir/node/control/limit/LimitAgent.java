@@ -30,7 +30,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
 
     private final NodeBook book;
     private final WaitingRoom room;
-    private final Pinging pinging;
+    private final LimitPinger pinging;
     private final AtomicBoolean called;
     private final ActorRef<LimitEnvelope> region;
     private final ActorRef<LimitDeskMessage> wire;
@@ -42,7 +42,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
             ActorContext<LimitAgentCommand> context,
             NodeBook book,
             WaitingRoom room,
-            Pinging pinging,
+            LimitPinger pinging,
             AtomicBoolean called,
             ActorRef<LimitEnvelope> region,
             ActorRef<LimitDeskMessage> wire,

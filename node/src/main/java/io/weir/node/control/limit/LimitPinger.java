@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends pings for local partitions and replies to other nodes' pings. Confined to the limit agent. */
-final class Pinging {
-    private static final Logger LOG = LoggerFactory.getLogger(Pinging.class);
+final class LimitPinger {
+    private static final Logger LOG = LoggerFactory.getLogger(LimitPinger.class);
 
     static final String WIRE = "weir-limit-wire";
 
@@ -57,7 +57,7 @@ final class Pinging {
     private boolean placing;
 
     /** @param wanted set when an extra ping is requested, to coalesce partitions that start or stop together */
-    Pinging(ActorSystem<?> system, NodeBook book, LimitNodeContext node, AtomicBoolean wanted) {
+    LimitPinger(ActorSystem<?> system, NodeBook book, LimitNodeContext node, AtomicBoolean wanted) {
         this.wanted = wanted;
         this.system = system;
         this.book = book;
