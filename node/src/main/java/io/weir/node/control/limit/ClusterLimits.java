@@ -56,7 +56,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private final ActorSystem<?> system;
     private final NodeBook book;
     private final LimitNodeContext node;
-    private final WaitingRoom room;
+    private final LeaseWaitQueue room;
     private final ActorRef<LimitEnvelope> region;
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean pingWanted = new AtomicBoolean();
@@ -70,7 +70,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         this.system = system;
         String self = Cluster.get(system).selfMember().uniqueAddress().toString();
         this.book = new NodeBook(self, times, this::wakeAgent);
-        this.room = new WaitingRoom(book);
+        this.room = new LeaseWaitQueue(book);
         this.node = new LimitNodeContext(
                 self,
                 times,
@@ -250,10 +250,10 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
         private final CellTable table;
-        private final WaitingRoom room;
+        private final LeaseWaitQueue room;
         private final Runnable wakeAgent;
 
-        ClusterLimiter(CellTable table, WaitingRoom room, Runnable callDesk) {
+        ClusterLimiter(CellTable table, LeaseWaitQueue room, Runnable callDesk) {
             this.table = table;
             this.room = room;
             this.wakeAgent = callDesk;

@@ -29,7 +29,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
     static final Duration SWEEP = Duration.ofSeconds(1);
 
     private final NodeBook book;
-    private final WaitingRoom room;
+    private final LeaseWaitQueue room;
     private final LimitPinger pinging;
     private final AtomicBoolean called;
     private final ActorRef<LimitEnvelope> region;
@@ -41,7 +41,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
     LimitAgent(
             ActorContext<LimitAgentCommand> context,
             NodeBook book,
-            WaitingRoom room,
+            LeaseWaitQueue room,
             LimitPinger pinging,
             AtomicBoolean called,
             ActorRef<LimitEnvelope> region,

@@ -23,7 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
  * there is known to be none, or on timeout. {@link #enter} is thread-safe; everything else is confined to the limit
  * agent.
  */
-final class WaitingRoom {
+final class LeaseWaitQueue {
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
 
     private final NodeBook book;
@@ -35,7 +35,7 @@ final class WaitingRoom {
 
     private record Waiting(Executor loop, Waiter waiter, long sinceNanos) {}
 
-    WaitingRoom(NodeBook book) {
+    LeaseWaitQueue(NodeBook book) {
         this.book = book;
     }
 
