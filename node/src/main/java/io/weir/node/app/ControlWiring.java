@@ -19,8 +19,8 @@ import io.weir.node.control.certificates.CertificateManager;
 import io.weir.node.control.config.ConfigControl;
 import io.weir.node.control.health.ClusterHealth;
 import io.weir.node.control.limit.ClusterLimits;
-import io.weir.node.control.membership.AbsenceWatch;
 import io.weir.node.control.membership.Membership;
+import io.weir.node.control.membership.PauseDetector;
 import io.weir.node.control.replay.ClusterReplays;
 import io.weir.node.control.revocation.ClusterRevocations;
 import io.weir.node.control.session.ClusterSessions;
@@ -151,7 +151,7 @@ final class ControlWiring {
             }
         });
         ConfigControl config = ConfigControl.start(system, settings.name(), settings.dataDir(), stager, document);
-        membership.watch(new AbsenceWatch(
+        membership.watch(new PauseDetector(
                 snapshots.freshness(),
                 revocations.board().freshness(),
                 revocations.freshness(),
@@ -225,7 +225,7 @@ final class ControlWiring {
     }
 
     /** Resynchronizes cluster state after this node was absent. Used by one thread. */
-    private static final class ClusterResync implements AbsenceWatch.Cluster {
+    private static final class ClusterResync implements PauseDetector.Cluster {
         private static final int NONE = -1;
 
         private final Membership membership;

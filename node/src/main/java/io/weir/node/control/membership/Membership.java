@@ -199,14 +199,14 @@ public final class Membership {
     }
 
     /** Calls {@code watch} some twenty times a second, on a thread that other work does not hold up. */
-    public void watch(AbsenceWatch watch) {
+    public void watch(PauseDetector watch) {
         system.scheduler()
                 .scheduleWithFixedDelay(
                         Duration.ZERO, TICK, () -> tick(watch), ExecutionContexts.fromExecutor(Runnable::run));
     }
 
     /** Catches failures, which would cancel the timer and make the node appear paused forever. */
-    private static void tick(AbsenceWatch watch) {
+    private static void tick(PauseDetector watch) {
         try {
             watch.tick(System.nanoTime(), System.currentTimeMillis());
         } catch (RuntimeException e) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class AbsenceWatchTest {
+final class PauseDetectorTest {
     private final Freshness configuration = new Freshness();
     private final Freshness credentials = new Freshness();
     private final Freshness operators = new Freshness();
@@ -19,10 +19,10 @@ final class AbsenceWatchTest {
     private boolean configurationKnown;
     private boolean entriesKnown;
     private boolean isolated;
-    private AbsenceWatch watch = watch(false);
+    private PauseDetector watch = watch(false);
 
-    private AbsenceWatch watch(boolean refusesAlone) {
-        return new AbsenceWatch(configuration, credentials, operators, refusesAlone, new AbsenceWatch.Cluster() {
+    private PauseDetector watch(boolean refusesAlone) {
+        return new PauseDetector(configuration, credentials, operators, refusesAlone, new PauseDetector.Cluster() {
             @Override
             public void wasAway() {
                 absences++;

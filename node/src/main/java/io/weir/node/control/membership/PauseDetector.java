@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
  * Detects that this node was paused (frozen, suspended or starved of CPU) and holds back decisions based on stale state
  * until it has resynchronized. One thread at a time; never blocks.
  */
-public final class AbsenceWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(AbsenceWatch.class);
+public final class PauseDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(PauseDetector.class);
 
     /**
      * Longer than scheduling delays on a busy machine, and far shorter than the time to removal. Until removal, changes
@@ -60,7 +60,7 @@ public final class AbsenceWatch {
      * @param operators gates admin API requests
      * @param refusesAlone whether to reject credentials while the node is isolated
      */
-    public AbsenceWatch(
+    public PauseDetector(
             Freshness configuration,
             Freshness credentials,
             Freshness operators,
