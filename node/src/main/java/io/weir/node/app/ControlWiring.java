@@ -225,7 +225,7 @@ final class ControlWiring {
     }
 
     /** Resynchronizes cluster state after this node was absent. Used by one thread. */
-    private static final class ClusterResync implements PauseDetector.Cluster {
+    private static final class ClusterResync implements PauseDetector.Resync {
         private static final int NONE = -1;
 
         private final Membership membership;
@@ -262,12 +262,12 @@ final class ControlWiring {
 
         /** Also requires replies from a majority, because this node may be a configuration writer that has been replaced. */
         @Override
-        public boolean knowsConfiguration() {
+        public boolean isConfigurationSynced() {
             int now = absences;
             if (confirmed != now && asked != now) {
                 asked = now;
                 membership
-                        .hearsMajority()
+                        .reachesMajority()
                         .thenCombine(config.isCurrent(), Boolean::logicalAnd)
                         .thenAccept(current -> {
                             if (current) {
@@ -281,7 +281,7 @@ final class ControlWiring {
         }
 
         @Override
-        public boolean knowsEntries() {
+        public boolean areEntriesSynced() {
             return revocations.caughtUp() && purges.caughtUp() && tokens.caughtUp();
         }
 

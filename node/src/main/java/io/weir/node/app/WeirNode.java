@@ -176,7 +176,7 @@ final class WeirNode implements RejoinLoop.Node {
         settings.healthAddress().ifPresent(wanted -> serveHealth(admin, wanted));
         Optional<String> others = discoveryTarget(settings.cluster());
         others.ifPresent(they -> lifecycle.starting("a cluster: this node has not joined " + they + " yet"));
-        Membership.warning(settings.cluster()).ifPresent(LOG::warn);
+        Membership.seedAliasWarning(settings.cluster()).ifPresent(LOG::warn);
         CompletableFuture<?> ended = own.whenEnded().toCompletableFuture();
         boolean joinsFirst = others.isPresent() && durable.mayBeOutdated();
         if (joinsFirst) {

@@ -44,7 +44,7 @@ public final class ClusterTls implements SSLEngineProvider {
     private final Path certificate;
     private final Path key;
     private final Path trust;
-    private final long lookAgainNanos;
+    private final long reloadIntervalNanos;
 
     private final ExpiryLog expiry;
 
@@ -63,7 +63,7 @@ public final class ClusterTls implements SSLEngineProvider {
         key = Path.of(config.getString("key"));
         trust = Path.of(config.getString("trust"));
         expiry = new ExpiryLog(LOG, "weir.cluster.tls.certificate (" + certificate + ")");
-        lookAgainNanos = config.getDuration("look-again").toNanos();
+        reloadIntervalNanos = config.getDuration("look-again").toNanos();
         try {
             held = load(Texts.read(certificate, key, trust));
         } catch (IOException e) {
@@ -166,15 +166,15 @@ public final class ClusterTls implements SSLEngineProvider {
 
     private ClusterCredential current() {
         Held now = held;
-        if (System.nanoTime() - now.lookedNanos < lookAgainNanos) {
+        if (System.nanoTime() - now.lookedNanos < reloadIntervalNanos) {
             return now.credential;
         }
         // Concurrent connections may reload the same files; the last write wins.
-        held = lookAgain(now);
+        held = reload(now);
         return held.credential;
     }
 
-    private Held lookAgain(Held before) {
+    private Held reload(Held before) {
         Held unchanged = new Held(before.texts, before.credential, System.nanoTime());
         try {
             Texts texts = Texts.read(certificate, key, trust);

@@ -1,7 +1,7 @@
 package io.weir.node.control.membership;
 
 import io.weir.config.model.HostPort;
-import io.weir.node.control.membership.SeedForming.Forming;
+import io.weir.node.control.membership.SeedForming.ClusterFormation;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -91,7 +91,7 @@ final class Discovery {
                             .map(address -> new HostPort(text(address), self.port()))
                             .toList();
                     Duration waited = Duration.ofNanos(System.nanoTime() - sinceNanos);
-                    List<HostPort> seeds = Forming.seeds(self, nodes, waited, formAfter);
+                    List<HostPort> seeds = ClusterFormation.seeds(self, nodes, waited, formAfter);
                     // Contacting the same members again would restart the join attempt.
                     if (seeds.isEmpty() || seeds.equals(asked)) {
                         return Behaviors.same();

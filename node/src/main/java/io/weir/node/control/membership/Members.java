@@ -43,7 +43,7 @@ final class Members implements ClusterView {
     }
 
     /** Other members with this node's name. */
-    List<ClusterView.Node> namesakes() {
+    List<ClusterView.Node> sameNameMembers() {
         String own = name(cluster.selfMember());
         return members().stream()
                 .filter(member -> !member.self() && member.name().equals(own))
@@ -126,7 +126,7 @@ final class Members implements ClusterView {
         }
 
         /** Logs the changes since the last call. */
-        void look() {
+        void update() {
             if (!cluster.up()) {
                 return; // this node is leaving; the others have not changed
             }
@@ -143,37 +143,37 @@ final class Members implements ClusterView {
                 }
             });
             known = now;
-            lookAtMajority();
+            checkMajority();
         }
 
         private void compare(ClusterView.Node member, ClusterView.@org.jspecify.annotations.Nullable Node before) {
             if (before == null) {
-                info.accept(told(member) + " has joined the cluster");
+                info.accept(describe(member) + " has joined the cluster");
             } else if (before.reachable() && !member.reachable()) {
-                warn.accept(told(member) + " cannot be reached");
+                warn.accept(describe(member) + " cannot be reached");
             } else if (!before.reachable() && member.reachable()) {
-                info.accept(told(member) + " can be reached again");
+                info.accept(describe(member) + " can be reached again");
             }
         }
 
         private void gone(ClusterView.Node member) {
             if (member.reachable()) {
-                info.accept(told(member) + " has left the cluster");
+                info.accept(describe(member) + " has left the cluster");
             } else {
-                warn.accept(told(member) + " has been removed from the cluster, because it could not be reached");
+                warn.accept(describe(member) + " has been removed from the cluster, because it could not be reached");
             }
         }
 
-        private static String told(ClusterView.Node member) {
+        private static String describe(ClusterView.Node member) {
             return member.name() + " (" + member.address() + ")";
         }
 
-        private void lookAtMajority() {
+        private void checkMajority() {
             boolean now = cluster.isolated();
             if (now && !isolated) {
                 List<String> missing = known.values().stream()
                         .filter(member -> !member.reachable())
-                        .map(MembersLog::told)
+                        .map(MembersLog::describe)
                         .toList();
                 warn.accept(self + " cannot reach a majority of the cluster (missing: " + String.join(", ", missing)
                         + "): it keeps serving its current configuration and rejects changes until they are back");

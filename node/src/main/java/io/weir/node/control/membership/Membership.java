@@ -49,7 +49,7 @@ public final class Membership {
     private static final String DRAIN = CoordinatedShutdown.PhaseBeforeServiceUnbind();
 
     /** Time beyond the drain grace period for closing listeners, handing over shards and leaving. */
-    private static final Duration FAREWELL_BOUND = Duration.ofSeconds(30);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration TICK = Duration.ofMillis(50);
@@ -99,7 +99,7 @@ public final class Membership {
         }
         Membership membership = new Membership(system, settings);
         MembersLog log = new MembersLog(settings.name(), membership.members, LOG::info, LOG::warn);
-        system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, log::look, system.executionContext());
+        system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, log::update, system.executionContext());
         return membership;
     }
 
@@ -167,7 +167,7 @@ public final class Membership {
     public CompletionStage<Done> whenUp() {
         CompletableFuture<Done> up = new CompletableFuture<>();
         org.apache.pekko.cluster.Cluster.get(system.classicSystem()).registerOnMemberUp(() -> {
-            warnOfNamesakes();
+            warnOfDuplicateNames();
             up.complete(Done.getInstance());
         });
         return up;
@@ -182,8 +182,8 @@ public final class Membership {
     }
 
     /** Only a warning: the duplicate may be this node's previous incarnation, about to be removed. */
-    private void warnOfNamesakes() {
-        for (ClusterView.Node member : members.namesakes()) {
+    private void warnOfDuplicateNames() {
+        for (ClusterView.Node member : members.sameNameMembers()) {
             LOG.warn(
                     "The member {} is called {} as well; names must be unique (weir.node.name)",
                     member.address(),
@@ -192,7 +192,7 @@ public final class Membership {
     }
 
     /** Completes with whether a majority replies now, which confirms that this node is still a member. */
-    public CompletionStage<Boolean> hearsMajority() {
+    public CompletionStage<Boolean> reachesMajority() {
         return new ReplicatedValue<>(system, FlagKey.create("weir-contact"), Flag.create())
                 .readMajority()
                 .handle((read, failure) -> failure == null);
@@ -245,7 +245,7 @@ public final class Membership {
      */
     public CompletionStage<Done> leave() {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system.classicSystem());
-        long boundMillis = shutdown.timeout(DRAIN).toMillis() + FAREWELL_BOUND.toMillis();
+        long boundMillis = shutdown.timeout(DRAIN).toMillis() + LEAVE_TIMEOUT.toMillis();
         return shutdown.runAll(Leaving.INSTANCE).toCompletableFuture().orTimeout(boundMillis, TimeUnit.MILLISECONDS);
     }
 
@@ -262,17 +262,17 @@ public final class Membership {
     // Detects a seed entry that is an alias of this node. Nodes only accept messages for their own configured address.
 
     /** A warning if a seed entry is an alias of this node, which only accepts messages for its exact address. May query DNS. */
-    public static Optional<String> warning(NodeSettings.Cluster cluster) {
+    public static Optional<String> seedAliasWarning(NodeSettings.Cluster cluster) {
         HostPort own = cluster.address();
         return cluster.seeds().stream()
                 .filter(seed -> seed.port() == own.port() && !seed.host().equalsIgnoreCase(own.host()))
-                .filter(seed -> isSame(seed.host(), own.host()))
+                .filter(seed -> isSameHost(seed.host(), own.host()))
                 .findFirst()
                 .map(seed -> "weir.cluster.seeds calls this node " + seed + ", but its weir.cluster.address is "
                         + own.host() + ": others cannot join through it; use the same in both settings");
     }
 
-    private static boolean isSame(String seed, String own) {
+    private static boolean isSameHost(String seed, String own) {
         try {
             return InetAddress.getByName(seed).equals(InetAddress.getByName(own));
         } catch (UnknownHostException e) {

@@ -22,33 +22,33 @@ public final class PauseDetector {
     private static final long ALONE_NANOS = Duration.ofSeconds(4).toNanos();
 
     /** How long a request may be held. */
-    private static final long PATIENCE_NANOS = Duration.ofMillis(4500).toNanos();
+    private static final long MAX_HOLD_NANOS = Duration.ofMillis(4500).toNanos();
 
     private final Freshness configuration;
     private final Freshness credentials;
     private final Freshness operators;
-    private final boolean refusesAlone;
-    private final Cluster cluster;
+    private final boolean rejectsWhenIsolated;
+    private final Resync cluster;
     private boolean begun;
     private long lastNanos;
     private long lastMillis;
     private long wokeNanos;
     private long awayMillis;
-    private boolean knowsConfiguration = true;
-    private boolean knowsEntries = true;
+    private boolean configurationSynced = true;
+    private boolean entriesSynced = true;
     /** Credentials were being rejected, and revocations from that period are not yet synchronized. */
     private boolean wasCutOff;
 
     /** Resynchronization with the other nodes. Never blocks. */
-    public interface Cluster {
+    public interface Resync {
         /** Starts rereading all cluster state after a pause. */
         void wasAway();
 
         /** Whether the live revision was confirmed since then. */
-        boolean knowsConfiguration();
+        boolean isConfigurationSynced();
 
         /** Whether all revocations, purges and tokens have been read since then. */
-        boolean knowsEntries();
+        boolean areEntriesSynced();
 
         /** Whether no majority can be reached. */
         boolean isIsolated();
@@ -61,15 +61,11 @@ public final class PauseDetector {
      * @param refusesAlone whether to reject credentials while the node is isolated
      */
     public PauseDetector(
-            Freshness configuration,
-            Freshness credentials,
-            Freshness operators,
-            boolean refusesAlone,
-            Cluster cluster) {
+            Freshness configuration, Freshness credentials, Freshness operators, boolean refusesAlone, Resync cluster) {
         this.configuration = configuration;
         this.credentials = credentials;
         this.operators = operators;
-        this.refusesAlone = refusesAlone;
+        this.rejectsWhenIsolated = refusesAlone;
         this.cluster = cluster;
     }
 
@@ -85,8 +81,8 @@ public final class PauseDetector {
         if (begun && (passed > AWAY_NANOS || slept > AWAY_NANOS)) {
             wokeNanos = nowNanos;
             awayMillis = Math.max(passed, passed + slept) / 1_000_000;
-            knowsConfiguration = false;
-            knowsEntries = false;
+            configurationSynced = false;
+            entriesSynced = false;
             cluster.wasAway();
         }
         wokeNanos = begun ? wokeNanos : nowNanos;
@@ -95,18 +91,18 @@ public final class PauseDetector {
         lastMillis = nowMillis;
         boolean isolated = cluster.isIsolated();
         boolean alone = isolated && nowNanos - wokeNanos > ALONE_NANOS;
-        boolean knew = knowsEntries;
+        boolean knew = entriesSynced;
         catchUp(alone);
-        if (knowsEntries && !knew) {
+        if (entriesSynced && !knew) {
             logReturn(alone, nowNanos);
         }
-        apply(configuration, knowsConfiguration, nowNanos);
-        apply(operators, knowsEntries, nowNanos);
-        wasCutOff = alone && refusesAlone || wasCutOff && !cluster.knowsEntries();
-        if (alone && refusesAlone) {
+        apply(configuration, configurationSynced, nowNanos);
+        apply(operators, entriesSynced, nowNanos);
+        wasCutOff = alone && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
+        if (alone && rejectsWhenIsolated) {
             credentials.giveUp(nowNanos); // requests would wait too long
         } else {
-            apply(credentials, knowsEntries && !wasCutOff, nowNanos);
+            apply(credentials, entriesSynced && !wasCutOff, nowNanos);
         }
     }
 
@@ -122,15 +118,15 @@ public final class PauseDetector {
 
     /** @param alone no other node can supply updates, so local state counts as current */
     private void catchUp(boolean alone) {
-        knowsConfiguration = knowsConfiguration || alone || cluster.knowsConfiguration();
-        knowsEntries = knowsEntries || alone || knowsConfiguration && cluster.knowsEntries();
+        configurationSynced = configurationSynced || alone || cluster.isConfigurationSynced();
+        entriesSynced = entriesSynced || alone || configurationSynced && cluster.areEntriesSynced();
     }
 
     private static void apply(Freshness freshness, boolean known, long nowNanos) {
         if (known) {
             freshness.extend(nowNanos + AWAY_NANOS);
         } else {
-            freshness.giveUp(nowNanos - PATIENCE_NANOS);
+            freshness.giveUp(nowNanos - MAX_HOLD_NANOS);
         }
     }
 }

@@ -37,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins the cluster of the configured seeds, or forms it with a majority of them ({@link Forming}, {@link Vote}). Keeps
+ * Joins the cluster of the configured seeds, or forms it with a majority of them ({@link ClusterFormation}, {@link Vote}). Keeps
  * running afterwards to report membership to seeds that start later.
  */
 final class SeedForming extends AbstractBehavior<SeedForming.Command> {
@@ -67,7 +67,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     private boolean formed;
     private boolean warned;
 
-    private record Heard(Forming.Seed state, long atNanos) {}
+    private record Heard(ClusterFormation.Seed state, long atNanos) {}
 
     sealed interface Command {
         record Wire(SeedMessage message) implements Command {}
@@ -75,7 +75,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         record Replied(SeedMessage.Reply reply) implements Command {}
 
         /** @param state waiting if the seed supports {@link SeedMessage} */
-        record Identified(HostPort seed, Forming.Seed state) implements Command {}
+        record Identified(HostPort seed, ClusterFormation.Seed state) implements Command {}
 
         /** The result of checking whether a silent seed has stopped. */
         record Looked(HostPort seed, boolean ended) implements Command {}
@@ -140,8 +140,8 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessageEquals(Command.Own.BEGIN, () -> then(this::begin))
-                .onMessageEquals(Command.Own.LOOK, () -> then(this::look))
-                .onMessage(Command.Wire.class, wire -> then(() -> asked(wire.message())))
+                .onMessageEquals(Command.Own.LOOK, () -> then(this::poll))
+                .onMessage(Command.Wire.class, wire -> then(() -> onQuery(wire.message())))
                 .onMessage(Command.Identified.class, identified -> then(() -> identified(identified)))
                 .onMessage(Command.Looked.class, looked -> then(() -> looked(looked)))
                 .onMessage(Command.Replied.class, replied -> then(() -> replied(replied.reply())))
@@ -157,7 +157,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         return formed || !cluster.selfMember().status().equals(MemberStatus.removed());
     }
 
-    private void asked(SeedMessage message) {
+    private void onQuery(SeedMessage message) {
         if (message instanceof SeedMessage.Ask ask) {
             boolean asksForVote = !ask.candidate().isEmpty() && !isMember();
             vote = asksForVote ? vote.ask(ask.candidate(), System.nanoTime()) : vote;
@@ -166,7 +166,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         }
     }
 
-    private void look() {
+    private void poll() {
         if (isMember()) {
             timers.cancel(Command.Own.LOOK); // never search again, even after leaving
             return;
@@ -185,21 +185,23 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
                         (reply, failure) -> reply instanceof ActorIdentity identity
                                 ? new Command.Identified(
                                         seed,
-                                        identity.getActorRef().isPresent() ? Forming.Seed.WAITING : Forming.Seed.OLDER)
-                                : new Command.Identified(seed, Forming.Seed.SILENT));
+                                        identity.getActorRef().isPresent()
+                                                ? ClusterFormation.Seed.WAITING
+                                                : ClusterFormation.Seed.OLDER)
+                                : new Command.Identified(seed, ClusterFormation.Seed.SILENT));
     }
 
     private void identified(Command.Identified identified) {
-        if (identified.state() == Forming.Seed.WAITING) {
+        if (identified.state() == ClusterFormation.Seed.WAITING) {
             ask(identified.seed(), "");
-        } else if (identified.state() != Forming.Seed.SILENT) {
+        } else if (identified.state() != ClusterFormation.Seed.SILENT) {
             heard.put(identified.seed(), new Heard(identified.state(), System.nanoTime()));
         } else if (seeds.get(0).equals(self)) {
-            lookWhetherItHasEnded(identified.seed());
+            checkIfStopped(identified.seed());
         }
     }
 
-    private void lookWhetherItHasEnded(HostPort seed) {
+    private void checkIfStopped(HostPort seed) {
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(() -> CutOffNodes.hasEnded(seed), blocking),
@@ -208,8 +210,8 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
 
     private void looked(Command.Looked looked) {
         Heard known = heard.get(looked.seed());
-        if (looked.ended() && (known == null || known.state == Forming.Seed.ENDED)) {
-            heard.put(looked.seed(), new Heard(Forming.Seed.ENDED, System.nanoTime()));
+        if (looked.ended() && (known == null || known.state == ClusterFormation.Seed.ENDED)) {
+            heard.put(looked.seed(), new Heard(ClusterFormation.Seed.ENDED, System.nanoTime()));
         }
     }
 
@@ -222,12 +224,14 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         long now = System.nanoTime();
         for (HostPort seed : seeds) {
             if (seed.toString().equals(reply.seed())) {
-                heard.put(seed, new Heard(reply.member() ? Forming.Seed.MEMBER : Forming.Seed.WAITING, now));
+                heard.put(
+                        seed,
+                        new Heard(reply.member() ? ClusterFormation.Seed.MEMBER : ClusterFormation.Seed.WAITING, now));
             }
         }
         if (candidate && reply.candidate().equals(self.toString())) {
             votes.add(reply.seed());
-            if (now - askedNanos < Vote.HOLDS_NANOS / 4 && Forming.isMajority(votes.size(), seeds.size())) {
+            if (now - askedNanos < Vote.HOLDS_NANOS / 4 && ClusterFormation.isMajority(votes.size(), seeds.size())) {
                 form();
             }
         } else {
@@ -241,11 +245,11 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         if (isMember() || candidate && now - askedNanos < Vote.HOLDS_NANOS / 4) {
             return;
         }
-        Map<HostPort, Forming.Seed> known =
+        Map<HostPort, ClusterFormation.Seed> known =
                 heard.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue().state));
         Duration waited = Duration.ofNanos(now - begun);
         candidate = false;
-        switch (Forming.step(self, seeds, known, waited, formAfter)) {
+        switch (ClusterFormation.step(self, seeds, known, waited, formAfter)) {
             case FORM -> form();
             case ASK_FOR_VOTES -> askForVotes(now);
             case WAIT -> warn(known, waited);
@@ -262,7 +266,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         votes.clear();
         votes.add(self.toString());
         heard.forEach((seed, one) -> {
-            if (one.state == Forming.Seed.WAITING) {
+            if (one.state == ClusterFormation.Seed.WAITING) {
                 ask(seed, self.toString());
             }
         });
@@ -276,16 +280,16 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         }
     }
 
-    private boolean hasMajority(Map<HostPort, Forming.Seed> known) {
+    private boolean hasMajority(Map<HostPort, ClusterFormation.Seed> known) {
         long there = known.values().stream()
-                .filter(state -> state != Forming.Seed.ENDED)
+                .filter(state -> state != ClusterFormation.Seed.ENDED)
                 .count();
-        return Forming.isMajority(there + (seeds.contains(self) ? 1 : 0), seeds.size());
+        return ClusterFormation.isMajority(there + (seeds.contains(self) ? 1 : 0), seeds.size());
     }
 
-    private void warn(Map<HostPort, Forming.Seed> known, Duration waited) {
+    private void warn(Map<HostPort, ClusterFormation.Seed> known, Duration waited) {
         boolean late = waited.compareTo(formAfter) >= 0;
-        if (!warned && late && !known.containsValue(Forming.Seed.MEMBER) && !hasMajority(known)) {
+        if (!warned && late && !known.containsValue(ClusterFormation.Seed.MEMBER) && !hasMajority(known)) {
             warned = true;
             LOG.warn(
                     "too few of the other seeds ({}) can be reached: this node waits until a majority of weir.cluster.seeds can"
@@ -314,8 +318,8 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     }
 
     /** Decides which node forms a new cluster. Pure. */
-    static final class Forming {
-        private Forming() {}
+    static final class ClusterFormation {
+        private ClusterFormation() {}
 
         /** The observed state of another seed. */
         enum Seed {

@@ -3,7 +3,7 @@ package io.weir.node.control.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.HostPort;
-import io.weir.node.control.membership.SeedForming.Forming;
+import io.weir.node.control.membership.SeedForming.ClusterFormation;
 import io.weir.node.control.membership.SeedForming.Vote;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ class FormingTest {
             ''                         | 10.0.0.1 | 99 | ''                         | nothing found yet
             """)
     void theLowestAddressFormsTheCluster(String found, String self, int waitedSeconds, String seeds, String why) {
-        assertThat(Forming.seeds(
+        assertThat(ClusterFormation.seeds(
                         new HostPort(self, 7400),
                         members(found),
                         Duration.ofSeconds(waitedSeconds),
@@ -70,23 +70,23 @@ class FormingTest {
             xow | 9  | WAIT          | but not for less than they always did
             oxw | 99 | WAIT          | a first seed of release 0.1.0 forms the cluster by itself
             """)
-    void aMajorityOfTheSeedsFormsTheCluster(String seeds, int waitedSeconds, Forming.Step step, String why) {
+    void aMajorityOfTheSeedsFormsTheCluster(String seeds, int waitedSeconds, ClusterFormation.Step step, String why) {
         List<HostPort> all = new ArrayList<>();
-        Map<HostPort, Forming.Seed> heard = new HashMap<>();
+        Map<HostPort, ClusterFormation.Seed> heard = new HashMap<>();
         HostPort self = new HostPort("none", 1);
         for (int i = 0; i < seeds.length(); i++) {
             HostPort seed = new HostPort("10.0.0." + (i + 1), 7400);
             all.add(seed);
             switch (seeds.charAt(i)) {
                 case 'x' -> self = seed;
-                case 'w' -> heard.put(seed, Forming.Seed.WAITING);
-                case 'm' -> heard.put(seed, Forming.Seed.MEMBER);
-                case 'e' -> heard.put(seed, Forming.Seed.ENDED);
-                case 'o' -> heard.put(seed, Forming.Seed.OLDER);
+                case 'w' -> heard.put(seed, ClusterFormation.Seed.WAITING);
+                case 'm' -> heard.put(seed, ClusterFormation.Seed.MEMBER);
+                case 'e' -> heard.put(seed, ClusterFormation.Seed.ENDED);
+                case 'o' -> heard.put(seed, ClusterFormation.Seed.OLDER);
                 default -> {}
             }
         }
-        assertThat(Forming.step(self, all, heard, Duration.ofSeconds(waitedSeconds), Duration.ofSeconds(10)))
+        assertThat(ClusterFormation.step(self, all, heard, Duration.ofSeconds(waitedSeconds), Duration.ofSeconds(10)))
                 .as(why)
                 .isEqualTo(step);
     }
@@ -114,13 +114,13 @@ class FormingTest {
             Collections.shuffle(order, random);
             int winners = 0;
             for (int i : order) {
-                Map<HostPort, Forming.Seed> heard = new HashMap<>();
+                Map<HostPort, ClusterFormation.Seed> heard = new HashMap<>();
                 IntStream.range(0, count)
                         .filter(j -> j != i && !cut[i][j])
-                        .forEach(j -> heard.put(seeds.get(j), Forming.Seed.WAITING));
+                        .forEach(j -> heard.put(seeds.get(j), ClusterFormation.Seed.WAITING));
                 String self = seeds.get(i).toString();
-                if (Forming.step(seeds.get(i), seeds, heard, Duration.ofSeconds(10), Duration.ofSeconds(10))
-                        == Forming.Step.ASK_FOR_VOTES) {
+                if (ClusterFormation.step(seeds.get(i), seeds, heard, Duration.ofSeconds(10), Duration.ofSeconds(10))
+                        == ClusterFormation.Step.ASK_FOR_VOTES) {
                     int given = 0;
                     for (int j = 0; j < count; j++) {
                         if (!cut[i][j]) {
@@ -128,7 +128,7 @@ class FormingTest {
                             given += votes[j].candidate().equals(self) ? 1 : 0;
                         }
                     }
-                    winners += Forming.isMajority(given, count) ? 1 : 0;
+                    winners += ClusterFormation.isMajority(given, count) ? 1 : 0;
                 }
             }
             assertThat(winners).isLessThanOrEqualTo(1);

@@ -42,7 +42,7 @@ final class MembersLogTest {
         members = new ArrayList<>(List.of(others));
         members.add(SELF);
         lines.clear();
-        log.look();
+        log.update();
         return List.copyOf(lines);
     }
 

@@ -22,7 +22,7 @@ final class PauseDetectorTest {
     private PauseDetector watch = watch(false);
 
     private PauseDetector watch(boolean refusesAlone) {
-        return new PauseDetector(configuration, credentials, operators, refusesAlone, new PauseDetector.Cluster() {
+        return new PauseDetector(configuration, credentials, operators, refusesAlone, new PauseDetector.Resync() {
             @Override
             public void wasAway() {
                 absences++;
@@ -31,12 +31,12 @@ final class PauseDetectorTest {
             }
 
             @Override
-            public boolean knowsConfiguration() {
+            public boolean isConfigurationSynced() {
                 return configurationKnown;
             }
 
             @Override
-            public boolean knowsEntries() {
+            public boolean areEntriesSynced() {
                 return entriesKnown;
             }
 

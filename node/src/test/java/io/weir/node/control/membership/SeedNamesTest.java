@@ -13,7 +13,7 @@ class SeedNamesTest {
     private static Optional<String> warning(String own, String... seeds) {
         List<HostPort> parsed =
                 List.of(seeds).stream().map(host -> new HostPort(host, 7411)).toList();
-        return Membership.warning(new NodeSettings.Cluster(
+        return Membership.seedAliasWarning(new NodeSettings.Cluster(
                 new HostPort(own, 7411),
                 parsed,
                 Optional.empty(),
