@@ -6,7 +6,7 @@ import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.model.HostPort;
-import io.weir.node.control.membership.Discovery.DnsNames;
+import io.weir.node.control.membership.DnsDiscovery.DnsNames;
 import io.weir.node.control.membership.Members.MembersLog;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.ClusterView;
@@ -134,7 +134,7 @@ public final class Membership {
         NodeSettings.Cluster wanted = settings.cluster();
         if (settings.profile() == Profile.KUBERNETES) {
             String service = wanted.discoveryService().orElseThrow();
-            Discovery discovery = new Discovery(
+            DnsDiscovery discovery = new DnsDiscovery(
                     new HostPort(wanted.address().host(), selfPort()),
                     new DnsNames(service, system.dispatchers().lookup(DispatcherSelector.blocking())),
                     wanted.formAfter());

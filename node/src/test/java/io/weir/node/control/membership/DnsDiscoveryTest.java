@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class DiscoveryTest {
+class DnsDiscoveryTest {
     /** RFC 5952; the second of two runs of the same length stays. */
     @ParameterizedTest
     @ValueSource(
@@ -24,6 +24,6 @@ class DiscoveryTest {
                 "fd00:10:244:0:10::a0"
             })
     void addressesAreWrittenAsNodesCallThemselves(String address) throws UnknownHostException {
-        assertThat(Discovery.text(InetAddress.getByName(address))).isEqualTo(address);
+        assertThat(DnsDiscovery.text(InetAddress.getByName(address))).isEqualTo(address);
     }
 }

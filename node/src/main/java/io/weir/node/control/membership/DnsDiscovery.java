@@ -23,14 +23,14 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.JoinSeedNodes;
 
 /** Discovers other nodes through a DNS name, and stops once this node has joined. */
-final class Discovery {
+final class DnsDiscovery {
     private static final Duration EVERY = Duration.ofSeconds(1);
 
     private final HostPort self;
     private final DnsNames names;
     private final Duration formAfter;
 
-    Discovery(HostPort self, DnsNames names, Duration formAfter) {
+    DnsDiscovery(HostPort self, DnsNames names, Duration formAfter) {
         this.self = self;
         this.names = names;
         this.formAfter = formAfter;
