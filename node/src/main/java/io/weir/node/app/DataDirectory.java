@@ -1,7 +1,7 @@
 package io.weir.node.app;
 
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.control.membership.DurableData;
+import io.weir.node.control.membership.DurableDataAge;
 import io.weir.node.state.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,14 +72,15 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /** The state of this node's persisted copy of the replicated data. */
-    static DurableData durable(Path folder, Instant now) throws IOException {
+    static DurableDataAge durable(Path folder, Instant now) throws IOException {
         Path database = folder.resolve(DATABASE);
         if (Files.notExists(database) || Files.size(database) == 0) {
-            return new DurableData(now, Optional.empty());
+            return new DurableDataAge(now, Optional.empty());
         }
         Path contact = folder.resolve(LAST_CONTACT);
         Path known = Files.exists(contact) ? contact : database;
-        return new DurableData(now, Optional.of(Files.getLastModifiedTime(known).toInstant()));
+        return new DurableDataAge(
+                now, Optional.of(Files.getLastModifiedTime(known).toInstant()));
     }
 
     /** Records that the node is in a cluster and its data is in sync. */

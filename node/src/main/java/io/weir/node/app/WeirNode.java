@@ -16,7 +16,7 @@ import io.weir.node.admin.NodeLifecycle;
 import io.weir.node.app.Main.BuildVersion;
 import io.weir.node.control.access.AdminTls;
 import io.weir.node.control.certificates.NodeCertificates;
-import io.weir.node.control.membership.DurableData;
+import io.weir.node.control.membership.DurableDataAge;
 import io.weir.node.control.membership.Membership;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
@@ -121,7 +121,7 @@ final class WeirNode implements RejoinLoop.Node {
     private int runAlone() throws IOException {
         AdminListenerSettings listening = adminListening();
         try (Telemetry telemetry = Telemetry.start(settings.accessLog())) {
-            DurableData durable = DataDirectory.durable(settings.dataDir(), Instant.now());
+            DurableDataAge durable = DataDirectory.durable(settings.dataDir(), Instant.now());
             Membership own = Membership.start(settings, durable);
             membership = own;
             own.beforeLeaving("end in time", () -> enforceShutdownDeadline(own));
@@ -168,7 +168,7 @@ final class WeirNode implements RejoinLoop.Node {
         return AdminListenerSettings.of(admin, token, Optional.empty());
     }
 
-    private void serve(Membership own, DurableData durable, Telemetry telemetry, AdminListenerSettings listening)
+    private void serve(Membership own, DurableDataAge durable, Telemetry telemetry, AdminListenerSettings listening)
             throws IOException {
         AdminServer admin = AdminServer.bind(own.system(), listening, lifecycle)
                 .toCompletableFuture()

@@ -50,12 +50,12 @@ final class Members implements ClusterView {
                 .toList();
     }
 
-    List<DurableData> durableDataOfOthers() {
+    List<DurableDataAge> durableDataOfOthers() {
         Member self = cluster.selfMember();
         return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
                 .filter(member -> !member.uniqueAddress().equals(self.uniqueAddress()))
                 .flatMap(member -> member.getRoles().stream())
-                .flatMap(role -> DurableData.ofRole(role).stream())
+                .flatMap(role -> DurableDataAge.ofRole(role).stream())
                 .toList();
     }
 

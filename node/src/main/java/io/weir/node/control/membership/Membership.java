@@ -77,11 +77,11 @@ public final class Membership {
      *     leaked
      */
     public static Membership start(NodeSettings settings) {
-        return start(settings, new DurableData(Instant.now(), Optional.empty()));
+        return start(settings, new DurableDataAge(Instant.now(), Optional.empty()));
     }
 
     /** @param durable the age of the data on this node's disk */
-    public static Membership start(NodeSettings settings, DurableData durable) {
+    public static Membership start(NodeSettings settings, DurableDataAge durable) {
         Config plain = ControlPlaneConfig.pekkoConfig(settings);
         Config pekko = settings.cluster()
                 .tls()
@@ -111,7 +111,7 @@ public final class Membership {
         }
     }
 
-    private static Config withOwn(NodeSettings settings, DurableData durable, Config pekko) {
+    private static Config withOwn(NodeSettings settings, DurableDataAge durable, Config pekko) {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
         roles.add(Members.NAME_ROLE + settings.name());
         roles.add(EntryMessage.COMPARES);
@@ -177,7 +177,7 @@ public final class Membership {
      * Whether the node's durable data may contain entries that the cluster has deleted and pruned. Call once the node
      * is a member, before anything reads that data.
      */
-    public boolean hasOutdated(DurableData durable) {
+    public boolean hasOutdated(DurableDataAge durable) {
         return durable.isOutdated(members.durableDataOfOthers(), Instant.now());
     }
 

@@ -92,15 +92,15 @@ class MembershipTest {
         Instant now = Instant.now();
         NodeSettings settings = settings("first", Profile.LOCAL, 0, List.of());
         Membership first =
-                Membership.start(settings, new DurableData(now.minus(Duration.ofDays(30)), Optional.empty()));
+                Membership.start(settings, new DurableDataAge(now.minus(Duration.ofDays(30)), Optional.empty()));
         started.add(first);
         first.join(settings);
         first.whenUp().toCompletableFuture().get(60, TimeUnit.SECONDS);
         Membership second =
                 join(settings("second", Profile.STATIC, 0, List.of(new HostPort("127.0.0.1", port(first)))));
-        assertThat(second.hasOutdated(new DurableData(now, Optional.of(now.minus(Duration.ofDays(20))))))
+        assertThat(second.hasOutdated(new DurableDataAge(now, Optional.of(now.minus(Duration.ofDays(20))))))
                 .isTrue();
-        assertThat(second.hasOutdated(new DurableData(now, Optional.of(now.minus(Duration.ofDays(2))))))
+        assertThat(second.hasOutdated(new DurableDataAge(now, Optional.of(now.minus(Duration.ofDays(2))))))
                 .isFalse();
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DurableDataTest {
+class DurableDataAgeTest {
     private static final Instant NOW = Instant.parse("2026-12-23T10:00:00Z");
 
     /** Members as {@code started/last contact}, in days before now. */
@@ -31,10 +31,10 @@ class DurableDataTest {
     })
     void isOutdatedWhenOthersRanForMoreThanNineDaysWithoutIt(
             int lastContact, String others, boolean maybe, boolean outdated, String why) {
-        DurableData own = new DurableData(NOW, Optional.of(daysAgo(lastContact)));
-        List<DurableData> members = Arrays.stream(others.split(" "))
+        DurableDataAge own = new DurableDataAge(NOW, Optional.of(daysAgo(lastContact)));
+        List<DurableDataAge> members = Arrays.stream(others.split(" "))
                 .filter(member -> !member.isEmpty())
-                .map(DurableDataTest::member)
+                .map(DurableDataAgeTest::member)
                 .toList();
         assertThat(own.mayBeOutdated()).as(why).isEqualTo(maybe);
         assertThat(own.isOutdated(members, NOW)).as(why).isEqualTo(outdated);
@@ -42,22 +42,22 @@ class DurableDataTest {
 
     @Test
     void aNodeWithoutDataHasNothingOutdated() {
-        DurableData none = new DurableData(NOW, Optional.empty());
+        DurableDataAge none = new DurableDataAge(NOW, Optional.empty());
         assertThat(none.mayBeOutdated()).isFalse();
         assertThat(none.isOutdated(List.of(member("60/-")), NOW)).isFalse();
     }
 
     @Test
     void travelsAsARole() {
-        for (DurableData data : List.of(member("60/-"), member("1/14"))) {
-            assertThat(DurableData.ofRole(data.role())).contains(data);
+        for (DurableDataAge data : List.of(member("60/-"), member("1/14"))) {
+            assertThat(DurableDataAge.ofRole(data.role())).contains(data);
         }
-        assertThat(DurableData.ofRole("name:durable")).isEmpty();
+        assertThat(DurableDataAge.ofRole("name:durable")).isEmpty();
     }
 
-    private static DurableData member(String text) {
+    private static DurableDataAge member(String text) {
         String[] days = text.split("/");
-        return new DurableData(
+        return new DurableDataAge(
                 daysAgo(Integer.parseInt(days[0])),
                 days[1].equals("-") ? Optional.empty() : Optional.of(daysAgo(Integer.parseInt(days[1]))));
     }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param started when the node started
  * @param lastContact when its data was last in sync; empty if it has none
  */
-public record DurableData(Instant started, Optional<Instant> lastContact) {
+public record DurableDataAge(Instant started, Optional<Instant> lastContact) {
     private static final Duration MAX_MISSED = Duration.ofDays(9);
     private static final Pattern ROLE = Pattern.compile("durable:(\\d{1,12}):(\\d{0,12})");
 
@@ -30,7 +30,7 @@ public record DurableData(Instant started, Optional<Instant> lastContact) {
     }
 
     /** @param others the other members of the joined cluster; empty if this node formed it */
-    boolean isOutdated(Collection<DurableData> others, Instant now) {
+    boolean isOutdated(Collection<DurableDataAge> others, Instant now) {
         return lastContact.isPresent()
                 && others.stream()
                         .map(other -> other.ranAfter(lastContact.get(), now))
@@ -53,10 +53,10 @@ public record DurableData(Instant started, Optional<Instant> lastContact) {
     }
 
     /** Empty for any other role. Members of release 0.1.0 lack this role, so their uptime is unknown. */
-    static Optional<DurableData> ofRole(String role) {
+    static Optional<DurableDataAge> ofRole(String role) {
         Matcher matcher = ROLE.matcher(role);
         return matcher.matches()
-                ? Optional.of(new DurableData(
+                ? Optional.of(new DurableDataAge(
                         Instant.ofEpochSecond(Long.parseLong(matcher.group(1))),
                         Optional.of(matcher.group(2))
                                 .filter(last -> !last.isEmpty())
