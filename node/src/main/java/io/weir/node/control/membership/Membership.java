@@ -6,8 +6,8 @@ import io.weir.config.formation.ControlPlaneConfig;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.formation.NodeSettings.Profile;
 import io.weir.config.model.HostPort;
+import io.weir.node.control.membership.ClusterMembers.MembersLog;
 import io.weir.node.control.membership.DnsDiscovery.DnsNames;
-import io.weir.node.control.membership.Members.MembersLog;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.state.ClusterView;
 import io.weir.protocol.cluster.ConfigAgentMessage;
@@ -55,7 +55,7 @@ public final class Membership {
     private static final Duration TICK = Duration.ofMillis(50);
 
     private final ActorSystem<Void> system;
-    private final Members members;
+    private final ClusterMembers members;
     /** Present if seeds are configured. */
     private final Optional<ActorRef<SeedForming.Command>> forming;
 
@@ -67,7 +67,7 @@ public final class Membership {
                 ? Optional.empty()
                 : Optional.of(SeedForming.start(
                         system, new HostPort(wanted.address().host(), selfPort()), wanted.seeds(), wanted.formAfter()));
-        this.members = new Members(system);
+        this.members = new ClusterMembers(system);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class Membership {
 
     private static Config withOwn(NodeSettings settings, DurableDataAge durable, Config pekko) {
         List<String> roles = new ArrayList<>(pekko.getStringList("pekko.cluster.roles"));
-        roles.add(Members.NAME_ROLE + settings.name());
+        roles.add(ClusterMembers.NAME_ROLE + settings.name());
         roles.add(EntryMessage.COMPARES);
         roles.add(ConfigAgentMessage.READS_YAML);
         roles.add(durable.role());

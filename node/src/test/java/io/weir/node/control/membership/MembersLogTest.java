@@ -2,7 +2,7 @@ package io.weir.node.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.control.membership.Members.MembersLog;
+import io.weir.node.control.membership.ClusterMembers.MembersLog;
 import io.weir.node.state.ClusterView;
 import java.util.ArrayList;
 import java.util.List;

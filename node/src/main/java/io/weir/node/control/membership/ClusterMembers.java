@@ -19,13 +19,13 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /** Reads the cluster's state as it is gossiped. A member's name travels as one of its roles. */
-final class Members implements ClusterView {
+final class ClusterMembers implements ClusterView {
     static final String NAME_ROLE = "name:";
 
     private final Cluster cluster;
     private final CutOffNodes cutOff;
 
-    Members(ActorSystem<?> system) {
+    ClusterMembers(ActorSystem<?> system) {
         this.cluster = Cluster.get(system);
         this.cutOff = CutOffNodes.get(system);
     }
