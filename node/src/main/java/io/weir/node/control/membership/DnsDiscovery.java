@@ -1,7 +1,7 @@
 package io.weir.node.control.membership;
 
 import io.weir.config.model.HostPort;
-import io.weir.node.control.membership.SeedForming.ClusterFormation;
+import io.weir.node.control.membership.SeedBootstrap.ClusterFormation;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -57,7 +57,7 @@ public final class Membership {
     private final ActorSystem<Void> system;
     private final ClusterMembers members;
     /** Present if seeds are configured. */
-    private final Optional<ActorRef<SeedForming.Command>> forming;
+    private final Optional<ActorRef<SeedBootstrap.Command>> forming;
 
     private Membership(ActorSystem<Void> system, NodeSettings settings) {
         this.system = system;
@@ -65,7 +65,7 @@ public final class Membership {
         this.forming = settings.profile() == Profile.KUBERNETES
                         || wanted.seeds().isEmpty()
                 ? Optional.empty()
-                : Optional.of(SeedForming.start(
+                : Optional.of(SeedBootstrap.start(
                         system, new HostPort(wanted.address().host(), selfPort()), wanted.seeds(), wanted.formAfter()));
         this.members = new ClusterMembers(system);
     }
@@ -142,7 +142,7 @@ public final class Membership {
         } else if (wanted.seeds().isEmpty()) {
             cluster.manager().tell(Join.create(cluster.selfMember().address()));
         } else {
-            forming.ifPresent(actor -> actor.tell(SeedForming.Command.Own.BEGIN));
+            forming.ifPresent(actor -> actor.tell(SeedBootstrap.Command.Own.BEGIN));
         }
     }
 

@@ -3,8 +3,8 @@ package io.weir.node.control.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.HostPort;
-import io.weir.node.control.membership.SeedForming.ClusterFormation;
-import io.weir.node.control.membership.SeedForming.Vote;
+import io.weir.node.control.membership.SeedBootstrap.ClusterFormation;
+import io.weir.node.control.membership.SeedBootstrap.Vote;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * Joins the cluster of the configured seeds, or forms it with a majority of them ({@link ClusterFormation}, {@link Vote}). Keeps
  * running afterwards to report membership to seeds that start later.
  */
-final class SeedForming extends AbstractBehavior<SeedForming.Command> {
+final class SeedBootstrap extends AbstractBehavior<SeedBootstrap.Command> {
     private static final String NAME = "weir-seeds";
     private static final Duration LOOK = Duration.ofMillis(500);
     private static final Duration REPLY_BOUND = Duration.ofSeconds(5);
@@ -48,7 +48,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     /** A seed's state is discarded after this long without a reply. */
     private static final long FORGOTTEN_NANOS = Duration.ofSeconds(6).toNanos();
 
-    private static final Logger LOG = LoggerFactory.getLogger(SeedForming.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SeedBootstrap.class);
 
     private final Cluster cluster;
     private final HostPort self;
@@ -87,7 +87,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
         }
     }
 
-    private SeedForming(
+    private SeedBootstrap(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             HostPort self,
@@ -113,7 +113,7 @@ final class SeedForming extends AbstractBehavior<SeedForming.Command> {
     static ActorRef<Command> start(ActorSystem<?> system, HostPort self, List<HostPort> seeds, Duration formAfter) {
         ActorRef<Command> forming = system.systemActorOf(
                 Behaviors.setup(context ->
-                        Behaviors.withTimers(timers -> new SeedForming(context, timers, self, seeds, formAfter))),
+                        Behaviors.withTimers(timers -> new SeedBootstrap(context, timers, self, seeds, formAfter))),
                 "weir-forming",
                 Props.empty());
         Behavior<SeedMessage> wire = Behaviors.receiveMessage(message -> {
