@@ -12,16 +12,16 @@ import org.apache.pekko.actor.typed.Props;
 
 /** {@link Replays} over the cluster. */
 public final class ClusterReplays implements Replays {
-    private static final int MAX_ASKED = 10_000;
+    private static final int MAX_PENDING = 10_000;
     private static final Duration MAX_WAIT = Duration.ofMillis(300);
 
-    private final ActorRef<ReplayCommand> desk;
-    private final AtomicInteger asked = new AtomicInteger();
+    private final ActorRef<ReplayCommand> agent;
+    private final AtomicInteger pending = new AtomicInteger();
 
     private final AtomicInteger remembered;
 
     private ClusterReplays(ActorRef<ReplayCommand> desk, AtomicInteger remembered) {
-        this.desk = desk;
+        this.agent = desk;
         this.remembered = remembered;
     }
 
@@ -44,13 +44,13 @@ public final class ClusterReplays implements Replays {
 
     @Override
     public void show(Mark mark, Executor loop, Consumer<Seen> then) {
-        if (asked.incrementAndGet() > MAX_ASKED) {
-            asked.decrementAndGet();
+        if (pending.incrementAndGet() > MAX_PENDING) {
+            pending.decrementAndGet();
             loop.execute(() -> then.accept(Seen.UNKNOWN));
             return;
         }
-        desk.tell(new ReplayCommand.Show(mark, loop, seen -> {
-            asked.decrementAndGet();
+        agent.tell(new ReplayCommand.Show(mark, loop, seen -> {
+            pending.decrementAndGet();
             then.accept(seen);
         }));
     }

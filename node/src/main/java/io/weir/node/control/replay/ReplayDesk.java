@@ -43,7 +43,7 @@ final class ReplayDesk {
     private final Cluster cluster;
     private final AtomicInteger remembered;
     private final long longestWaitNanos;
-    private Map<Address, ActorRef<ReplayMessage>> desks = Map.of();
+    private Map<Address, ActorRef<ReplayMessage>> agents = Map.of();
     private long numbers;
     private boolean member;
 
@@ -68,7 +68,7 @@ final class ReplayDesk {
             // A separate actor, because the receptionist cannot watch one as both service and subscriber.
             ActorRef<Receptionist.Listing> listings = context.spawn(
                     Behaviors.receiveMessage(listing -> {
-                        context.getSelf().tell(new ReplayCommand.Desks(listing));
+                        context.getSelf().tell(new ReplayCommand.Agents(listing));
                         return Behaviors.same();
                     }),
                     "listings");
@@ -82,9 +82,9 @@ final class ReplayDesk {
     private Behavior<ReplayCommand> serving() {
         return Behaviors.receive(ReplayCommand.class)
                 .onMessage(ReplayCommand.Show.class, this::ask)
-                .onMessage(ReplayCommand.Wire.class, this::hear)
-                .onMessage(ReplayCommand.Desks.class, found -> {
-                    desks = byAddress(found.listing().getServiceInstances(KEY));
+                .onMessage(ReplayCommand.Wire.class, this::onMessage)
+                .onMessage(ReplayCommand.Agents.class, found -> {
+                    agents = byAddress(found.listing().getServiceInstances(KEY));
                     return Behaviors.same();
                 })
                 .onMessageEquals(ReplayCommand.Own.LOOK_AT_TIME, this::endLate)
@@ -142,7 +142,7 @@ final class ReplayDesk {
         Set<Member> unreachable = state.getUnreachable();
         int asked = 0;
         for (Member member : state.getMembers()) {
-            ActorRef<ReplayMessage> desk = desks.get(member.address());
+            ActorRef<ReplayMessage> desk = agents.get(member.address());
             boolean gone = member.status().equals(MemberStatus.down()) || unreachable.contains(member);
             if (desk != null && !gone) {
                 desk.tell(question);
@@ -173,7 +173,7 @@ final class ReplayDesk {
         return ReplayMessage.Vote.valueOf(vote.name());
     }
 
-    private Behavior<ReplayCommand> hear(ReplayCommand.Wire wire) {
+    private Behavior<ReplayCommand> onMessage(ReplayCommand.Wire wire) {
         if (wire.message() instanceof ReplayMessage.Show shown) {
             shown.replyTo().tell(new ReplayMessage.Voted(shown.ballot(), vote(shown)));
         } else if (wire.message() instanceof ReplayMessage.Voted voted) {
@@ -231,7 +231,7 @@ final class ReplayDesk {
         record Wire(ReplayMessage message) implements ReplayCommand {}
 
         /** The replay agents of all nodes. */
-        record Desks(Receptionist.Listing listing) implements ReplayCommand {}
+        record Agents(Receptionist.Listing listing) implements ReplayCommand {}
 
         /** Messages to self. */
         enum Own implements ReplayCommand {
