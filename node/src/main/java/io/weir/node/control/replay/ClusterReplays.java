@@ -1,6 +1,6 @@
 package io.weir.node.control.replay;
 
-import io.weir.node.control.replay.ReplayDesk.ReplayCommand;
+import io.weir.node.control.replay.ReplayAgent.ReplayCommand;
 import io.weir.node.state.Replays;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -33,7 +33,7 @@ public final class ClusterReplays implements Replays {
     public static ClusterReplays start(ActorSystem<?> system, Duration longestWait) {
         AtomicInteger remembered = new AtomicInteger();
         ActorRef<ReplayCommand> desk =
-                system.systemActorOf(ReplayDesk.create(longestWait, remembered), "weir-replay-desk", Props.empty());
+                system.systemActorOf(ReplayAgent.create(longestWait, remembered), "weir-replay-desk", Props.empty());
         return new ClusterReplays(desk, remembered);
     }
 

@@ -1,6 +1,6 @@
 /**
  * Cluster-wide replay detection for signed requests: every node stores marks and a majority decides. Start with {@link
- * io.weir.node.control.replay.ReplayDesk}; the decision logic is in {@code decide.signature}.
+ * io.weir.node.control.replay.ReplayAgent}; the decision logic is in {@code decide.signature}.
  */
 @NullMarked
 package io.weir.node.control.replay;

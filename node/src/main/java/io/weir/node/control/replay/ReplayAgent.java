@@ -29,7 +29,7 @@ import org.apache.pekko.cluster.typed.Cluster;
  * The per-node actor that stores replay marks and checks new ones with the other nodes. There is no owner to lose:
  * anything a dead node had is also known to a majority.
  */
-final class ReplayDesk {
+final class ReplayAgent {
     static final ServiceKey<ReplayMessage> KEY = ServiceKey.create(ReplayMessage.class, "weir-replay-desk");
 
     private static final int MAX_MARKS = 500_000;
@@ -50,7 +50,7 @@ final class ReplayDesk {
     /** A vote in progress. */
     private record Open(long number, Ballot ballot, long begunNanos, ReplayCommand.Show asked) {}
 
-    private ReplayDesk(ActorContext<ReplayCommand> context, Duration longestWait, AtomicInteger remembered) {
+    private ReplayAgent(ActorContext<ReplayCommand> context, Duration longestWait, AtomicInteger remembered) {
         longestWaitNanos = longestWait.toNanos();
         this.remembered = remembered;
         self = context.messageAdapter(ReplayMessage.class, ReplayCommand.Wire::new);
@@ -63,7 +63,7 @@ final class ReplayDesk {
      */
     static Behavior<ReplayCommand> create(Duration longestWait, AtomicInteger remembered) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            ReplayDesk desk = new ReplayDesk(context, longestWait, remembered);
+            ReplayAgent desk = new ReplayAgent(context, longestWait, remembered);
             context.getSystem().receptionist().tell(Receptionist.register(KEY, desk.self));
             // A separate actor, because the receptionist cannot watch one as both service and subscriber.
             ActorRef<Receptionist.Listing> listings = context.spawn(
