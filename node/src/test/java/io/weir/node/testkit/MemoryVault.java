@@ -1,8 +1,8 @@
 package io.weir.node.testkit;
 
 import io.weir.node.control.secret.Vault;
-import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,23 +69,23 @@ public final class MemoryVault implements Vault {
 
     @Override
     public CompletionStage<Optional<byte[]>> fetchAgreed(RecordId id) {
-        return alone ? CompletableFuture.failedFuture(new NotReplicated(id.toString(), "silence")) : fetch(id);
+        return alone ? CompletableFuture.failedFuture(new NotReplicatedException(id.toString(), "silence")) : fetch(id);
     }
 
     @Override
-    public CompletionStage<Reach> put(RecordId id, byte[] content) {
+    public CompletionStage<WriteQuorum> put(RecordId id, byte[] content) {
         records.put(id, content);
         listeners.forEach(listener -> listener.accept(id));
         if (alone) {
-            return CompletableFuture.failedFuture(new NotReplicated(id.toString(), "silence"));
+            return CompletableFuture.failedFuture(new NotReplicatedException(id.toString(), "silence"));
         }
-        return CompletableFuture.completedFuture(Reach.EVERY_NODE);
+        return CompletableFuture.completedFuture(WriteQuorum.EVERY_NODE);
     }
 
     @Override
-    public CompletionStage<Reach> remove(RecordId id) {
+    public CompletionStage<WriteQuorum> remove(RecordId id) {
         records.remove(id);
         listeners.forEach(listener -> listener.accept(id));
-        return CompletableFuture.completedFuture(Reach.EVERY_NODE);
+        return CompletableFuture.completedFuture(WriteQuorum.EVERY_NODE);
     }
 }

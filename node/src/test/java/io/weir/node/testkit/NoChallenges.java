@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.node.control.certificates.AcmeChallenges;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,27 +9,27 @@ import org.jspecify.annotations.Nullable;
 
 /** No challenge is ever open. */
 public final class NoChallenges implements AcmeChallenges {
-    private static CompletionStage<Reach> done() {
-        return CompletableFuture.completedFuture(Reach.EVERY_NODE);
+    private static CompletionStage<WriteQuorum> done() {
+        return CompletableFuture.completedFuture(WriteQuorum.EVERY_NODE);
     }
 
     @Override
-    public CompletionStage<Reach> openHttp(String token, String keyAuthorization) {
+    public CompletionStage<WriteQuorum> openHttp(String token, String keyAuthorization) {
         return done();
     }
 
     @Override
-    public CompletionStage<Reach> openTls(String host, String certificatePem, String keyPem) {
+    public CompletionStage<WriteQuorum> openTls(String host, String certificatePem, String keyPem) {
         return done();
     }
 
     @Override
-    public CompletionStage<Reach> closeHttp(String token) {
+    public CompletionStage<WriteQuorum> closeHttp(String token) {
         return done();
     }
 
     @Override
-    public CompletionStage<Reach> closeTls(String host) {
+    public CompletionStage<WriteQuorum> closeTls(String host) {
         return done();
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.testkit;
 
 import io.weir.config.model.Certificate;
 import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.Optional;
@@ -17,7 +17,7 @@ public final class NoOrders implements CertificateOrders {
     }
 
     @Override
-    public CompletionStage<Reach> renew(String certificate) {
-        return CompletableFuture.completedFuture(Reach.EVERY_NODE);
+    public CompletionStage<WriteQuorum> renew(String certificate) {
+        return CompletableFuture.completedFuture(WriteQuorum.EVERY_NODE);
     }
 }

@@ -163,7 +163,7 @@ public final class ClusterTokens implements AdminTokens {
         Instant before = used.get(id);
         if (before == null || before.plus(USE_TOLD_EVERY).isBefore(now)) {
             used.put(id, now);
-            entries.mention(id + USED, Long.toString(now.toEpochMilli()));
+            entries.putLocal(id + USED, Long.toString(now.toEpochMilli()));
         }
     }
 

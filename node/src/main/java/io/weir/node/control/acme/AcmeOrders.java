@@ -8,7 +8,7 @@ import io.weir.node.control.certificates.AcmeChallenges;
 import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
 import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.secret.Vault;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.OrderCourse;
 import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
 import io.weir.node.state.CertificateDesk;
@@ -96,7 +96,7 @@ public final class AcmeOrders implements CertificateOrders, OrderCounters {
     }
 
     @Override
-    public CompletionStage<Reach> renew(String certificate) {
+    public CompletionStage<WriteQuorum> renew(String certificate) {
         return history.requestRenewal(certificate);
     }
 

@@ -5,7 +5,7 @@ import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.UnusableCertificateException;
-import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.decide.certificate.CertificateNames;
 import io.weir.node.decide.certificate.OrderCourse;
 import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
@@ -177,7 +177,7 @@ final class OrderAttempt {
         } catch (TimeoutException e) {
             throw new OrderFailure("the other nodes do not reply");
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof NotReplicated) {
+            if (e.getCause() instanceof NotReplicatedException) {
                 throw new OrderFailure("most of the other nodes do not reply");
             }
             throw new IllegalStateException(e.getCause());

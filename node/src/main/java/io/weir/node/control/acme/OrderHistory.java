@@ -2,7 +2,7 @@ package io.weir.node.control.acme;
 
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.OrderCourse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -46,7 +46,7 @@ final class OrderHistory {
         OrderAttempt.await(vault.put(id(certificate), bytes(course)));
     }
 
-    CompletionStage<Reach> requestRenewal(String certificate) {
+    CompletionStage<WriteQuorum> requestRenewal(String certificate) {
         return vault.put(id(certificate), bytes(get(certificate).asked()));
     }
 

@@ -1,6 +1,6 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 public interface AcmeChallenges {
     /**
      * RFC 8555 §8.3. Completes when the nodes serve the key authorization at {@code /.well-known/acme-challenge/TOKEN};
-     * only then may validation be requested. Try it even if the result is short of {@link Reach#EVERY_NODE}.
+     * only then may validation be requested. Try it even if the result is short of {@link WriteQuorum#EVERY_NODE}.
      *
      * @throws IllegalStateException if the node has no cluster secret
      */
-    CompletionStage<Reach> openHttp(String token, String keyAuthorization);
+    CompletionStage<WriteQuorum> openHttp(String token, String keyAuthorization);
 
     /**
      * RFC 8737. Completes when the nodes present the self-signed acmeIdentifier certificate in handshakes for {@code
@@ -25,11 +25,11 @@ public interface AcmeChallenges {
      * @param host lower case
      * @throws IllegalStateException if the node has no cluster secret
      */
-    CompletionStage<Reach> openTls(String host, String certificatePem, String keyPem);
+    CompletionStage<WriteQuorum> openTls(String host, String certificatePem, String keyPem);
 
-    CompletionStage<Reach> closeHttp(String token);
+    CompletionStage<WriteQuorum> closeHttp(String token);
 
-    CompletionStage<Reach> closeTls(String host);
+    CompletionStage<WriteQuorum> closeTls(String host);
 
     /** See {@link io.weir.node.state.Certificates#httpChallenge}. */
     @Nullable

@@ -4,8 +4,8 @@ import io.weir.config.model.Certificate;
 import io.weir.config.model.GatewayConfig;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
-import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.CertificateNames;
 import io.weir.node.decide.certificate.Coverage;
 import io.weir.node.decide.certificate.Coverage.Provability;
@@ -170,13 +170,13 @@ public final class CertificateManager implements CertificateDesk {
         return CompletableFuture.completedFuture(outcome);
     }
 
-    private static Outcome outcome(@Nullable Reach reach, @Nullable Throwable failure) {
+    private static Outcome outcome(@Nullable WriteQuorum reach, @Nullable Throwable failure) {
         if (reach != null) {
-            return new Outcome.Done(reach == Reach.EVERY_NODE);
+            return new Outcome.Done(reach == WriteQuorum.EVERY_NODE);
         }
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof NotReplicated) {
+        if (cause instanceof NotReplicatedException) {
             return new Outcome.Unavailable(
                     "No majority of the members confirmed it in time; those that got it may have it in use.");
         }
@@ -205,6 +205,6 @@ public final class CertificateManager implements CertificateDesk {
         Optional<CertificateDesk.Order> of(Certificate declared, Optional<CertificateMaterial> held);
 
         /** Requests a new order. Completes when the request is replicated. */
-        CompletionStage<Reach> renew(String certificate);
+        CompletionStage<WriteQuorum> renew(String certificate);
     }
 }

@@ -2,7 +2,7 @@ package io.weir.node.control.certificates;
 
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -67,7 +67,7 @@ public final class ClusterCertificateStore {
      * @throws UnusableCertificateException if it cannot be served; nothing is stored
      * @throws IllegalStateException unless {@link #isAvailable}
      */
-    public CompletionStage<Reach> store(Origin origin, String name, String chain, String key, byte[] ocsp)
+    public CompletionStage<WriteQuorum> store(Origin origin, String name, String chain, String key, byte[] ocsp)
             throws UnusableCertificateException {
         Instant now = clock.instant();
         StoredCertificate stored = new StoredCertificate(
@@ -80,7 +80,7 @@ public final class ClusterCertificateStore {
         return vault.put(origin.id(name), bytes);
     }
 
-    public CompletionStage<Reach> remove(Origin origin, String name) {
+    public CompletionStage<WriteQuorum> remove(Origin origin, String name) {
         return vault.remove(origin.id(name));
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.control.certificates;
 
 import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.control.shared.ReplicatedValue;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import java.nio.charset.StandardCharsets;
@@ -55,17 +55,17 @@ public final class ClusterChallenges implements AcmeChallenges {
     /** Subscribes to the challenges of all nodes. */
     public static ClusterChallenges start(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
         ClusterChallenges challenges = new ClusterChallenges(system, sealing, clock);
-        challenges.value.follow(map -> challenges.use(map.getEntries()));
+        challenges.value.subscribe(map -> challenges.use(map.getEntries()));
         return challenges;
     }
 
     @Override
-    public CompletionStage<Reach> openHttp(String token, String keyAuthorization) {
+    public CompletionStage<WriteQuorum> openHttp(String token, String keyAuthorization) {
         return put(HTTP + token, keyAuthorization.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
-    public CompletionStage<Reach> openTls(String host, String certificatePem, String keyPem) {
+    public CompletionStage<WriteQuorum> openTls(String host, String certificatePem, String keyPem) {
         byte[] none = new byte[0];
         return put(
                 TLS + host,
@@ -78,12 +78,12 @@ public final class ClusterChallenges implements AcmeChallenges {
     }
 
     @Override
-    public CompletionStage<Reach> closeHttp(String token) {
+    public CompletionStage<WriteQuorum> closeHttp(String token) {
         return update(map -> map.remove(self, HTTP + token));
     }
 
     @Override
-    public CompletionStage<Reach> closeTls(String host) {
+    public CompletionStage<WriteQuorum> closeTls(String host) {
         return update(map -> map.remove(self, TLS + host));
     }
 
@@ -106,21 +106,21 @@ public final class ClusterChallenges implements AcmeChallenges {
         return found == null || clock.instant().isAfter(found.until()) ? null : found;
     }
 
-    private CompletionStage<Reach> put(String key, byte[] answer) {
+    private CompletionStage<WriteQuorum> put(String key, byte[] answer) {
         String until = Long.toString(clock.instant().plus(MAX_DURATION).toEpochMilli());
         String sealed = Base64.getEncoder().encodeToString(sealing.seal(PURPOSE, key, answer));
         return update(map -> map.put(self, key, until + ":" + sealed)).thenCompose(this::afterNotification);
     }
 
     /** Delays completion, because a node takes up to 100 ms to notify its subscribers. */
-    private CompletionStage<Reach> afterNotification(Reach reach) {
-        CompletableFuture<Reach> told = new CompletableFuture<>();
+    private CompletionStage<WriteQuorum> afterNotification(WriteQuorum reach) {
+        CompletableFuture<WriteQuorum> told = new CompletableFuture<>();
         system.scheduler().scheduleOnce(TELLING, () -> told.complete(reach), system.executionContext());
         return told;
     }
 
     /** Each update also removes expired challenges. */
-    private CompletionStage<Reach> update(UnaryOperator<LWWMap<String, String>> change) {
+    private CompletionStage<WriteQuorum> update(UnaryOperator<LWWMap<String, String>> change) {
         long now = clock.instant().toEpochMilli();
         return value.update(map -> {
             LWWMap<String, String> left = map;

@@ -130,7 +130,7 @@ public final class ClusterHealth implements HealthDesk {
         /** @param listener called on every change, on any thread */
         static Drains start(ActorSystem<?> system, Consumer<Set<String>> listener) {
             Drains drains = new Drains(system);
-            drains.value.follow(all -> listener.accept(all.getEntries().entrySet().stream()
+            drains.value.subscribe(all -> listener.accept(all.getEntries().entrySet().stream()
                     .filter(Map.Entry::getValue)
                     .map(Map.Entry::getKey)
                     .collect(Collectors.toUnmodifiableSet())));

@@ -1,7 +1,7 @@
 package io.weir.node.control.secret;
 
 import io.weir.node.control.shared.ReplicatedValue;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.ticket.TicketRing;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.TicketKeys;
@@ -72,7 +72,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     /** Subscribes to the cluster's keys, and generates them while this node is the leader. */
     public static ClusterTicketKeys start(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
         ClusterTicketKeys keys = new ClusterTicketKeys(system, sealing, clock);
-        keys.value.follow(register -> keys.took(register.getValue()));
+        keys.value.subscribe(register -> keys.took(register.getValue()));
         system.scheduler().scheduleWithFixedDelay(Duration.ZERO, TICK, keys::tick, system.executionContext());
         return keys;
     }
@@ -130,7 +130,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     }
 
     /** Reads from a majority first, because a new node may become leader before it has received the keys. */
-    private CompletionStage<Reach> rotate() {
+    private CompletionStage<WriteQuorum> rotate() {
         return value.readMajority().thenCompose(known -> value.update(this::rotated));
     }
 

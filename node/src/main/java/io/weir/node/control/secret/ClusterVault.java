@@ -1,7 +1,7 @@
 package io.weir.node.control.secret;
 
 import io.weir.node.control.shared.ReplicatedValue;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Sealing;
 import java.time.Duration;
 import java.util.Base64;
@@ -68,7 +68,7 @@ public final class ClusterVault implements Vault {
     /** Subscribes to the cluster's records. */
     public static ClusterVault start(ActorSystem<?> system, Sealing sealing) {
         ClusterVault vault = new ClusterVault(system, sealing);
-        vault.index.follow(names -> names.getElements().forEach(name -> vault.follow(RecordId.parse(name))));
+        vault.index.subscribe(names -> names.getElements().forEach(name -> vault.follow(RecordId.parse(name))));
         system.scheduler().scheduleWithFixedDelay(SEAL_AGAIN, SEAL_AGAIN, vault::sealAgain, system.executionContext());
         return vault;
     }
@@ -123,7 +123,7 @@ public final class ClusterVault implements Vault {
     }
 
     @Override
-    public CompletionStage<Reach> put(RecordId id, byte[] content) {
+    public CompletionStage<WriteQuorum> put(RecordId id, byte[] content) {
         if (content.length > MAX_BYTES) {
             throw new IllegalArgumentException("it has more than " + MAX_BYTES + " bytes");
         }
@@ -131,15 +131,15 @@ public final class ClusterVault implements Vault {
             throw new IllegalArgumentException("the cluster keeps " + MAX_RECORDS + " records already");
         }
         return write(id, sealed(id, content))
-                .thenCombine(index.update(all -> all.add(self, id.toString())), Reach::and);
+                .thenCombine(index.update(all -> all.add(self, id.toString())), WriteQuorum::and);
     }
 
     @Override
-    public CompletionStage<Reach> remove(RecordId id) {
-        return write(id, REMOVED).thenCombine(index.update(all -> all.remove(self, id.toString())), Reach::and);
+    public CompletionStage<WriteQuorum> remove(RecordId id) {
+        return write(id, REMOVED).thenCombine(index.update(all -> all.remove(self, id.toString())), WriteQuorum::and);
     }
 
-    private CompletionStage<Reach> write(RecordId id, String sealed) {
+    private CompletionStage<WriteQuorum> write(RecordId id, String sealed) {
         follow(id);
         ReplicatedValue<LWWRegister<String>> value = value(id);
         // The writer reads its own write at once; subscribers are notified shortly after.
@@ -167,7 +167,7 @@ public final class ClusterVault implements Vault {
     private void follow(RecordId id) {
         ReplicatedValue<LWWRegister<String>> value = value(id);
         if (followed.putIfAbsent(id, value) == null) {
-            value.follow(register -> took(id, register));
+            value.subscribe(register -> took(id, register));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.weir.node.control.secret;
 
-import io.weir.node.control.shared.ReplicatedValue.NotReplicated;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -54,17 +54,17 @@ public interface Vault {
     /** Like {@link #get}, but reads from a majority first. For newly joined nodes. */
     CompletionStage<Optional<byte[]>> fetch(RecordId id);
 
-    /** Like {@link #fetch}, but fails with {@link NotReplicated} if no majority replies. */
+    /** Like {@link #fetch}, but fails with {@link NotReplicatedException} if no majority replies. */
     CompletionStage<Optional<byte[]>> fetchAgreed(RecordId id);
 
     /**
-     * Stores or replaces a record. Completes when the nodes have it on disk, or fails with {@link NotReplicated} if no
+     * Stores or replaces a record. Completes when the nodes have it on disk, or fails with {@link NotReplicatedException} if no
      * majority confirms.
      *
      * @throws IllegalStateException unless {@link #isPossible}
      * @throws IllegalArgumentException if the record is too large or the vault is full
      */
-    CompletionStage<Reach> put(RecordId id, byte[] content);
+    CompletionStage<WriteQuorum> put(RecordId id, byte[] content);
 
-    CompletionStage<Reach> remove(RecordId id);
+    CompletionStage<WriteQuorum> remove(RecordId id);
 }

@@ -31,7 +31,7 @@ public final class CookieKeys {
         CookieKey own = fresh();
         HmacCookieSigner signer = new HmacCookieSigner(List.of(own), CookieKeys::nowSeconds);
         ReplicatedValue<ORSet<String>> keys = new ReplicatedValue<>(system, KEY, ORSet.create());
-        keys.follow(all -> {
+        keys.subscribe(all -> {
             if (!all.isEmpty()) {
                 signer.use(all.getElements().stream().map(CookieKey::parse).collect(Collectors.toSet()));
             }

@@ -98,7 +98,7 @@ public final class CutOffNodes implements Extension {
                 && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress())) {
             CutOff cutOff = new CutOff(SharedEntries.nameOf(member), addressOf(member));
             known.put(member.uniqueAddress().toString(), cutOff); // changes may come before the entry does
-            entries.mention(member.uniqueAddress().toString(), cutOff.text());
+            entries.putLocal(member.uniqueAddress().toString(), cutOff.text());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.weir.node.control.shared;
 
-import io.weir.node.control.shared.SharedEntries.CatchUp;
 import io.weir.node.control.shared.SharedEntries.EntryShards;
+import io.weir.node.control.shared.SharedEntries.SyncState;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.EntryMessage.Await;
 import io.weir.protocol.cluster.EntryMessage.Held;
@@ -37,19 +37,19 @@ import org.apache.pekko.cluster.typed.Subscribe;
  * it has read every shard from a majority.
  */
 final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
-    private static final Duration READ_BOUND = Duration.ofSeconds(5);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration COMPARE_BOUND = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     /** By then the requester has long timed out. */
-    private static final Duration AWAIT_BOUND = Duration.ofSeconds(5);
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(5);
 
     /** Shards read concurrently. On a busy machine each reply is slow, however small. */
     private static final int READS = 128;
 
     private final EntryShards shards;
-    private final CatchUp catchUp;
+    private final SyncState catchUp;
     private final SharedEntries.Listener listener;
     private final ReplicatorMessageAdapter<EntriesCommand, LWWMap<String, String>> replicator;
     private final TimerScheduler<EntriesCommand> timers;
@@ -76,7 +76,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
             TimerScheduler<EntriesCommand> timers,
             ReplicatorMessageAdapter<EntriesCommand, LWWMap<String, String>> replicator,
             EntryShards shards,
-            CatchUp catchUp,
+            SyncState catchUp,
             SharedEntries.Listener listener) {
         super(context);
         this.timers = timers;
@@ -99,7 +99,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
                         ClusterEvent.ClusterDomainEvent.class));
     }
 
-    static Behavior<EntriesCommand> create(EntryShards shards, CatchUp catchUp, SharedEntries.Listener listener) {
+    static Behavior<EntriesCommand> create(EntryShards shards, SyncState catchUp, SharedEntries.Listener listener) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> DistributedData.withReplicatorMessageAdapter(
                 (ReplicatorMessageAdapter<EntriesCommand, LWWMap<String, String>> replicator) ->
                         new EntriesKeeper(context, timers, replicator, shards, catchUp, listener))));
@@ -115,11 +115,11 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     @Override
     public Receive<EntriesCommand> createReceive() {
         return newReceiveBuilder()
-                .onMessage(EntriesCommand.Wire.class, wire -> then(() -> asked(wire.message())))
+                .onMessage(EntriesCommand.Wire.class, wire -> then(() -> onMessage(wire.message())))
                 .onMessage(EntriesCommand.Changed.class, changed -> then(() -> changed(changed)))
                 .onMessage(EntriesCommand.Found.class, found -> then(() -> found(found)))
                 .onMessageEquals(EntriesCommand.Own.MEMBERS_CHANGED, () -> then(this::membersChanged))
-                .onMessageEquals(EntriesCommand.Own.READ_ON, () -> then(this::readOn))
+                .onMessageEquals(EntriesCommand.Own.READ_ON, () -> then(this::readNext))
                 .onMessage(EntriesCommand.Compared.class, compared -> then(() -> compared(compared.reply())))
                 .onMessageEquals(EntriesCommand.Own.COMPARED_LATE, () -> then(this::readOthers))
                 .onMessageEquals(EntriesCommand.Own.READ_AGAIN, () -> then(this::readAgain))
@@ -131,19 +131,19 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
         return this;
     }
 
-    private void asked(EntryMessage message) {
+    private void onMessage(EntryMessage message) {
         if (message instanceof EntryMessage.Compare compare) {
             // A node that has not caught up cannot confirm a match.
             boolean equal = catchUp.done() && compare.digest() == digest();
             compare.replyTo().tell(new EntryMessage.Compared(compare.look(), equal));
-        } else if (message instanceof Await await && !answered(await)) {
+        } else if (message instanceof Await await && !replyIfApplied(await)) {
             long now = System.nanoTime();
             waiting.removeIf(old -> old.untilNanos - now < 0);
-            waiting.add(new Waiting(await, now + AWAIT_BOUND.toNanos()));
+            waiting.add(new Waiting(await, now + AWAIT_TIMEOUT.toNanos()));
         }
     }
 
-    private boolean answered(Await await) {
+    private boolean replyIfApplied(Await await) {
         if (!content.get(shards.of(await.id())).text(await.id()).equals(await.text())) {
             return false;
         }
@@ -159,11 +159,11 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     }
 
     private void hold(int shard, LWWMap<String, String> news) {
-        Map<String, String> changes = content.get(shard).learn(news);
+        Map<String, String> changes = content.get(shard).merge(news);
         if (!changes.isEmpty()) {
             listener.changed(changes);
             for (Iterator<Waiting> each = waiting.iterator(); each.hasNext(); ) {
-                if (answered(each.next().await)) {
+                if (replyIfApplied(each.next().await)) {
                     each.remove();
                 }
             }
@@ -176,7 +176,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     }
 
     private void membersChanged() {
-        boolean now = cluster.selfMember().status().equals(MemberStatus.up()) && seesMost();
+        boolean now = cluster.selfMember().status().equals(MemberStatus.up()) && seesMajority();
         if (now && !connected) {
             begun = catchUp.begin();
             read(false);
@@ -198,7 +198,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
         for (int shard = 0; shard < shards.count(); shard++) {
             unread.add(shard);
         }
-        readOn();
+        readNext();
     }
 
     /**
@@ -264,7 +264,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     }
 
     /** The minority side of a partition may miss changes. */
-    private boolean seesMost() {
+    private boolean seesMajority() {
         int all = 0;
         int seen = 0;
         var state = cluster.state();
@@ -275,7 +275,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
         return seen * 2 > all;
     }
 
-    private void readOn() {
+    private void readNext() {
         while (!unread.isEmpty() && reading.size() < READS) {
             int shard = unread.poll();
             int current = look;
@@ -283,7 +283,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
             replicator.askGet(
                     (ActorRef<Replicator.GetResponse<LWWMap<String, String>>> replyTo) -> new Replicator.Get<>(
                             shards.key(shard),
-                            readsOthers ? new Replicator.ReadMajority(READ_BOUND) : Replicator.readLocal(),
+                            readsOthers ? new Replicator.ReadMajority(READ_TIMEOUT) : Replicator.readLocal(),
                             replyTo),
                     response -> new EntriesCommand.Found(current, shard, response));
         }
@@ -303,7 +303,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
             return;
         }
         if (!unread.isEmpty()) {
-            readOn();
+            readNext();
         } else if (reading.isEmpty() && connected) {
             if (readsOthers) {
                 caughtUp();
@@ -344,7 +344,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
         }
 
         /** @return the changed entries by id; an empty text means removed */
-        Map<String, String> learn(LWWMap<String, String> news) {
+        Map<String, String> merge(LWWMap<String, String> news) {
             known = known.merge(news);
             Map<String, String> now = known.getEntries();
             Map<String, String> changes = new HashMap<>();

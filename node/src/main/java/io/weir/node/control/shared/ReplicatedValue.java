@@ -23,10 +23,10 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 /** Reads, updates and subscribes to one distributed data key. Thread-safe, never blocks. */
 public final class ReplicatedValue<D extends ReplicatedData> {
     /** Timeout for replies from all nodes, and then from a majority. */
-    private static final Duration BOUND = Duration.ofMillis(1500);
+    private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1500);
 
     /** The replicator has its own timeout; this one covers an actor system that is shutting down. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
 
     private final ActorSystem<?> system;
     private final Key<D> key;
@@ -40,7 +40,7 @@ public final class ReplicatedValue<D extends ReplicatedData> {
     }
 
     /** Calls {@code listener} with the local value, if any, and each later one; one call at a time. */
-    public void follow(Consumer<D> listener) {
+    public void subscribe(Consumer<D> listener) {
         Behavior<Replicator.SubscribeResponse<D>> behavior = Behaviors.receiveMessage(response -> {
             if (response instanceof Replicator.Changed<D> changed) {
                 listener.accept(changed.get(key));
@@ -53,26 +53,27 @@ public final class ReplicatedValue<D extends ReplicatedData> {
     }
 
     /**
-     * Changes the value here and waits for the others. Completes exceptionally with {@link NotReplicated} when not even a
+     * Changes the value here and waits for the others. Completes exceptionally with {@link NotReplicatedException} when not even a
      * majority confirms.
      */
-    public CompletionStage<Reach> update(UnaryOperator<D> change) {
-        return write(new Replicator.WriteAll(BOUND), change).thenCompose(all -> {
+    public CompletionStage<WriteQuorum> update(UnaryOperator<D> change) {
+        return write(new Replicator.WriteAll(QUORUM_TIMEOUT), change).thenCompose(all -> {
             if (all instanceof Replicator.UpdateSuccess<D>) {
-                return CompletableFuture.completedFuture(Reach.EVERY_NODE);
+                return CompletableFuture.completedFuture(WriteQuorum.EVERY_NODE);
             }
-            return write(new Replicator.WriteMajority(BOUND), value -> value).thenApply(most -> {
-                if (most instanceof Replicator.UpdateSuccess<D>) {
-                    return Reach.MAJORITY;
-                }
-                throw new NotReplicated(key.id(), most);
-            });
+            return write(new Replicator.WriteMajority(QUORUM_TIMEOUT), value -> value)
+                    .thenApply(most -> {
+                        if (most instanceof Replicator.UpdateSuccess<D>) {
+                            return WriteQuorum.MAJORITY;
+                        }
+                        throw new NotReplicatedException(key.id(), most);
+                    });
         });
     }
 
     /** Changes the value, and reports the nodes whose copy is {@code applied} and those that are missing. */
     public CompletionStage<Spread> updateAndReport(UnaryOperator<D> change, Predicate<D> applied) {
-        return write(new Replicator.WriteAll(BOUND), change)
+        return write(new Replicator.WriteAll(QUORUM_TIMEOUT), change)
                 .thenCompose(response -> MemberCopies.having(
                         system,
                         key,
@@ -92,27 +93,27 @@ public final class ReplicatedValue<D extends ReplicatedData> {
                 replicator(),
                 (ActorRef<Replicator.UpdateResponse<D>> replyTo) ->
                         new Replicator.Update<>(key, initial, consistency, replyTo, change),
-                PATIENCE,
+                ASK_TIMEOUT,
                 system.scheduler());
     }
 
     /** Reads from a majority, falling back to the local replica. */
     public CompletionStage<Optional<D>> read() {
-        return get(new Replicator.ReadMajority(BOUND))
-                .thenCompose(most -> isAnswer(most) ? CompletableFuture.completedFuture(value(most)) : local());
+        return get(new Replicator.ReadMajority(QUORUM_TIMEOUT))
+                .thenCompose(most -> isConclusive(most) ? CompletableFuture.completedFuture(value(most)) : local());
     }
 
     /** Reads from a majority and updates the local replica. Fails if no majority replies. */
     public CompletionStage<Optional<D>> readMajority() {
-        return get(new Replicator.ReadMajority(BOUND)).thenApply(most -> {
-            if (!isAnswer(most)) {
-                throw new NotReplicated(key.id(), most);
+        return get(new Replicator.ReadMajority(QUORUM_TIMEOUT)).thenApply(most -> {
+            if (!isConclusive(most)) {
+                throw new NotReplicatedException(key.id(), most);
             }
             return value(most);
         });
     }
 
-    private static boolean isAnswer(Replicator.GetResponse<?> response) {
+    private static boolean isConclusive(Replicator.GetResponse<?> response) {
         return response instanceof Replicator.GetSuccess<?> || response instanceof Replicator.NotFound<?>;
     }
 
@@ -125,7 +126,7 @@ public final class ReplicatedValue<D extends ReplicatedData> {
         return AskPattern.ask(
                 replicator(),
                 (ActorRef<Replicator.GetResponse<D>> replyTo) -> new Replicator.Get<>(key, consistency, replyTo),
-                PATIENCE,
+                ASK_TIMEOUT,
                 system.scheduler());
     }
 
@@ -138,23 +139,23 @@ public final class ReplicatedValue<D extends ReplicatedData> {
     }
 
     /** A majority did not confirm a write in time. It may still be replicated later. */
-    public static final class NotReplicated extends RuntimeException {
+    public static final class NotReplicatedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         /** @param response the reply received instead of a confirmation */
-        public NotReplicated(String key, Object response) {
+        public NotReplicatedException(String key, Object response) {
             super("no majority of the nodes confirmed " + key + " in time ("
                     + response.getClass().getSimpleName() + ")");
         }
     }
 
     /** Which nodes confirmed a write (on disk, if durable). The rest receive it by gossip in about a second. */
-    public enum Reach {
+    public enum WriteQuorum {
         EVERY_NODE,
         MAJORITY;
 
         /** The weaker of the two. */
-        public Reach and(Reach other) {
+        public WriteQuorum and(WriteQuorum other) {
             return this == EVERY_NODE ? other : this;
         }
     }

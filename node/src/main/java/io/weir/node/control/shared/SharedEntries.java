@@ -38,19 +38,20 @@ import org.apache.pekko.cluster.typed.Cluster;
  */
 public final class SharedEntries {
     /** Generous: the replicator always replies, and timing out first would leave the outcome unknown. */
-    private static final Duration ASK_BOUND = Duration.ofSeconds(10);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
 
     private static final String NAME_ROLE = "name:";
 
     private final ActorSystem<?> system;
     private final EntryShards shards;
-    private final CatchUp catchUp;
+    private final SyncState catchUp;
     private final ActorRef<EntriesCommand> keeper;
     private final SelfUniqueAddress self;
     /** How long members may take to confirm a change. */
     private final Duration confirmWithin;
 
-    private SharedEntries(ActorSystem<?> system, EntryShards shards, CatchUp catchUp, ActorRef<EntriesCommand> keeper) {
+    private SharedEntries(
+            ActorSystem<?> system, EntryShards shards, SyncState catchUp, ActorRef<EntriesCommand> keeper) {
         this.keeper = keeper;
         this.system = system;
         this.shards = shards;
@@ -74,7 +75,7 @@ public final class SharedEntries {
      */
     public static SharedEntries start(ActorSystem<?> system, String name, int shards, Listener listener) {
         EntryShards keys = new EntryShards(name, shards);
-        CatchUp catchUp = new CatchUp();
+        SyncState catchUp = new SyncState();
         ActorRef<EntriesCommand> keeper =
                 system.systemActorOf(EntriesKeeper.create(keys, catchUp, listener), "weir-" + name, Props.empty());
         system.systemActorOf(EntriesKeeper.forward(keeper), keys.wire(), Props.empty());
@@ -97,7 +98,7 @@ public final class SharedEntries {
     }
 
     /** A best-effort local write that spreads by gossip. */
-    public void mention(String id, String text) {
+    public void putLocal(String id, String text) {
         update(id, Replicator.writeLocal(), entries -> entries.put(self, id, text));
     }
 
@@ -153,7 +154,7 @@ public final class SharedEntries {
      */
     static CompletionStage<Spread> spread(
             ActorSystem<?> system, boolean stored, Function<Member, CompletableFuture<Boolean>> ask) {
-        return Roll.call(() -> members(system), ask)
+        return MemberPoll.call(() -> members(system), ask)
                 .thenApply(answers -> new Spread(names(answers, true), names(answers, false), stored))
                 .thenCompose(spread -> CutOffNodes.get(system).names().thenApply(spread::missingAlso));
     }
@@ -171,7 +172,7 @@ public final class SharedEntries {
                 DistributedData.get(system).replicator(),
                 (ActorRef<Replicator.UpdateResponse<LWWMap<String, String>>> replyTo) -> new Replicator.Update<>(
                         shards.key(shards.of(id)), LWWMap.create(), consistency, replyTo, modify),
-                ASK_BOUND,
+                ASK_TIMEOUT,
                 system.scheduler());
     }
 
@@ -216,8 +217,8 @@ public final class SharedEntries {
      * Polls all members for a change, then any that joined meanwhile, until there are no new ones. A joining node may
      * have read from a majority before the change reached it.
      */
-    static final class Roll {
-        private Roll() {}
+    static final class MemberPoll {
+        private MemberPoll() {}
 
         /**
          * @param members supplies the current members
@@ -252,7 +253,7 @@ public final class SharedEntries {
     }
 
     /** Tracks whether this node is in sync with the others. Thread-safe. */
-    static final class CatchUp {
+    static final class SyncState {
         private static final int NEVER = -1;
 
         private final CompletableFuture<Void> first = new CompletableFuture<>();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.InProcessCluster;
@@ -33,7 +33,7 @@ final class ClusterChallengesTest {
             AcmeChallenges b = ClusterChallenges.start(cluster.system(1), Secret.of(1), clock);
             assertNull(b.http("token"));
             assertEquals(
-                    Reach.EVERY_NODE,
+                    WriteQuorum.EVERY_NODE,
                     a.openHttp("token", "token.thumbprint")
                             .toCompletableFuture()
                             .join());

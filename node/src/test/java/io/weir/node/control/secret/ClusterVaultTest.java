@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.control.shared.ReplicatedValue.Reach;
+import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Sealing;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Secret;
@@ -30,7 +30,7 @@ final class ClusterVaultTest {
     @TempDir
     private Path folder;
 
-    private static Reach join(CompletionStage<Reach> write) {
+    private static WriteQuorum join(CompletionStage<WriteQuorum> write) {
         return write.toCompletableFuture().join();
     }
 
@@ -102,7 +102,7 @@ final class ClusterVaultTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
             Vault vault = ClusterVault.start(cluster.system(0), Secret.of(1));
             assertThrows(IllegalArgumentException.class, () -> vault.put(SHOP, new byte[Vault.MAX_BYTES + 1]));
-            assertEquals(Reach.EVERY_NODE, join(vault.put(SHOP, new byte[Vault.MAX_BYTES])));
+            assertEquals(WriteQuorum.EVERY_NODE, join(vault.put(SHOP, new byte[Vault.MAX_BYTES])));
         }
     }
 }

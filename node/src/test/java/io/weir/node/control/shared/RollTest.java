@@ -2,7 +2,7 @@ package io.weir.node.control.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.control.shared.SharedEntries.Roll;
+import io.weir.node.control.shared.SharedEntries.MemberPoll;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +15,7 @@ class RollTest {
     @Test
     void whoJoinsWhileTheOthersAreAskedIsAskedAsWell() {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();
-        CompletableFuture<Map<String, Boolean>> answers = Roll.call(
+        CompletableFuture<Map<String, Boolean>> answers = MemberPoll.call(
                 () -> members,
                 member -> member.equals("b") ? slow : CompletableFuture.completedFuture(!member.equals("late")));
         members.add("late");
@@ -27,7 +27,7 @@ class RollTest {
     @Test
     void whoHasLeftMeanwhileStillCounts() {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();
-        CompletableFuture<Map<String, Boolean>> answers = Roll.call(() -> members, member -> slow);
+        CompletableFuture<Map<String, Boolean>> answers = MemberPoll.call(() -> members, member -> slow);
         members.remove("b");
         slow.complete(false);
         assertThat(answers).isCompletedWithValue(Map.of("a", false, "b", false));

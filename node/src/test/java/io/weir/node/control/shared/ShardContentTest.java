@@ -20,18 +20,18 @@ class ShardContentTest {
 
     @Test
     void whatChangesIsToldOnce() {
-        assertThat(content.learn(one)).isEqualTo(Map.of("first", "x"));
-        assertThat(content.learn(two)).isEqualTo(Map.of("second", "y"));
-        assertThat(content.learn(two)).isEmpty();
-        assertThat(content.learn(two.remove(NODE, "first"))).isEqualTo(Map.of("first", ""));
+        assertThat(content.merge(one)).isEqualTo(Map.of("first", "x"));
+        assertThat(content.merge(two)).isEqualTo(Map.of("second", "y"));
+        assertThat(content.merge(two)).isEmpty();
+        assertThat(content.merge(two.remove(NODE, "first"))).isEqualTo(Map.of("first", ""));
         assertThat(content.text("first") + content.text("second")).isEqualTo("y");
     }
 
     /** An answer to a read may come after news of what has changed since. */
     @Test
     void whatIsOlderTakesNothingBack() {
-        content.learn(two);
-        assertThat(content.learn(one)).isEmpty();
+        content.merge(two);
+        assertThat(content.merge(one)).isEmpty();
         assertThat(content.text("second")).isEqualTo("y");
     }
 }
