@@ -25,7 +25,7 @@ public final class ClusterRevocations implements RevocationDesk {
     private static final Duration FORGET_EVERY = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
 
-    private final RevocationBoard board = new RevocationBoard();
+    private final RevocationIndex board = new RevocationIndex();
     private final Freshness operators = new Freshness();
     private final SharedEntries entries;
 

@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The local index of revocations. Single writer, readable from any thread. */
-final class RevocationBoard implements Revocations {
+final class RevocationIndex implements Revocations {
     private final Map<Kind, Map<String, Revocation>> byValue = new EnumMap<>(Kind.class);
     private final ConcurrentSkipListMap<String, Revocation> byId = new ConcurrentSkipListMap<>();
     private final AtomicLong version = new AtomicLong();
     private final Freshness freshness = new Freshness();
 
-    RevocationBoard() {
+    RevocationIndex() {
         for (Kind kind : Kind.values()) {
             byValue.put(kind, new ConcurrentHashMap<>());
         }

@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class RevocationBoardTest {
-    private final RevocationBoard board = new RevocationBoard();
+final class RevocationIndexTest {
+    private final RevocationIndex board = new RevocationIndex();
 
     @Test
     void whoRemembersWhatWasConcludedLooksAgainAfterEachChange() {
