@@ -58,7 +58,7 @@ public final class ClusterRevocations implements RevocationDesk {
 
     private void changed(Map<String, String> texts) {
         texts.forEach((id, text) -> {
-            Revocation revocation = text.isEmpty() ? null : RevocationText.parse(id, text);
+            Revocation revocation = text.isEmpty() ? null : RevocationCodec.parse(id, text);
             if (revocation != null) {
                 board.put(revocation);
             } else {
@@ -82,7 +82,7 @@ public final class ClusterRevocations implements RevocationDesk {
     @Override
     public CompletionStage<Spread> revoke(Kind kind, String value, Optional<Instant> expires, String by) {
         String id = idOf(kind, value);
-        return entries.put(id, RevocationText.of(new Revocation(id, kind, value, Instant.now(), expires, by)));
+        return entries.put(id, RevocationCodec.of(new Revocation(id, kind, value, Instant.now(), expires, by)));
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class ClusterRevocations implements RevocationDesk {
 
     @Override
     public String idOf(Kind kind, String value) {
-        return RevocationText.id(kind, value);
+        return RevocationCodec.id(kind, value);
     }
 
     @Override

@@ -112,10 +112,10 @@ class ClusterRevocationsTest {
         Map<String, String> many = new HashMap<>();
         for (int i = 0; i < MANY; i++) {
             String value = "token-" + i + "-0123456789-0123456789-0123456789";
-            String id = RevocationText.id(Kind.TOKEN, value);
+            String id = RevocationCodec.id(Kind.TOKEN, value);
             many.put(
                     id,
-                    RevocationText.of(new Revocation(
+                    RevocationCodec.of(new Revocation(
                             id,
                             Kind.TOKEN,
                             value,

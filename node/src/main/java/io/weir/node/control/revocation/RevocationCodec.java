@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The stored form of a revocation, tab-separated: kind, value, time, expiry, author. */
-final class RevocationText {
+final class RevocationCodec {
     private static final int PARTS = 5;
     private static final int ID_BYTES = 12;
 
-    private RevocationText() {}
+    private RevocationCodec() {}
 
     /** 24 hex digits derived from kind and value, so that revoking twice updates one entry. */
     static String id(Kind kind, String value) {
