@@ -153,7 +153,7 @@ final class ControlWiring {
         ConfigControl config = ConfigControl.start(system, settings.name(), settings.dataDir(), stager, document);
         membership.watch(new PauseDetector(
                 snapshots.freshness(),
-                revocations.board().freshness(),
+                revocations.index().freshness(),
                 revocations.freshness(),
                 settings.isolated() == IsolationMode.REFUSE_CREDENTIALS,
                 new ClusterResync(membership, config, revocations, purges, tokens)));
@@ -211,7 +211,7 @@ final class ControlWiring {
     /** Called on shutdown to release callers waiting for synchronization with the cluster. */
     void endWaiting() {
         snapshots.freshness().end();
-        revocations.board().freshness().end();
+        revocations.index().freshness().end();
         revocations.freshness().end();
     }
 

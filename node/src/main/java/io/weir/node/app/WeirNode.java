@@ -297,7 +297,7 @@ final class WeirNode implements RejoinLoop.Node {
                 certificates,
                 backendTls,
                 secrets,
-                control.revocations().board(),
+                control.revocations().index(),
                 calls,
                 new DocumentFiles(CertificateWiring.documentFolder(settings)),
                 CryptoWorkers.start(),
@@ -332,7 +332,7 @@ final class WeirNode implements RejoinLoop.Node {
         AdminIssuer issuer = settings.admin()
                 .oidc()
                 .map(oidc ->
-                        OidcAdminRoles.of(oidc, providers, control.revocations().board(), blocking))
+                        OidcAdminRoles.of(oidc, providers, control.revocations().index(), blocking))
                 .orElse(AdminIssuer.NONE);
         lifecycle.starting("the cluster's revocations");
         awaitRevocations(control, own);

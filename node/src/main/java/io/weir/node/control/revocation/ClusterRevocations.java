@@ -25,7 +25,7 @@ public final class ClusterRevocations implements RevocationDesk {
     private static final Duration FORGET_EVERY = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
 
-    private final RevocationIndex board = new RevocationIndex();
+    private final RevocationIndex index = new RevocationIndex();
     private final Freshness operators = new Freshness();
     private final SharedEntries entries;
 
@@ -42,8 +42,8 @@ public final class ClusterRevocations implements RevocationDesk {
     }
 
     /** The index used by requests. */
-    public Revocations board() {
-        return board;
+    public Revocations index() {
+        return index;
     }
 
     /** Completes when this node has synchronized with the other members. */
@@ -60,9 +60,9 @@ public final class ClusterRevocations implements RevocationDesk {
         texts.forEach((id, text) -> {
             Revocation revocation = text.isEmpty() ? null : RevocationCodec.parse(id, text);
             if (revocation != null) {
-                board.put(revocation);
+                index.put(revocation);
             } else {
-                board.remove(id);
+                index.remove(id);
                 if (!text.isEmpty()) {
                     LOG.error(
                             "The revocation {} is of a kind that this version does not support; it has no effect", id);
@@ -75,7 +75,7 @@ public final class ClusterRevocations implements RevocationDesk {
     private void forgetExpired(ActorSystem<?> system) {
         Cluster cluster = Cluster.get(system);
         if (cluster.selfMember().address().equals(cluster.state().getLeader())) {
-            entries.forget(board.expired(Instant.now()));
+            entries.forget(index.expired(Instant.now()));
         }
     }
 
@@ -92,7 +92,7 @@ public final class ClusterRevocations implements RevocationDesk {
 
     @Override
     public Optional<Revocation> find(String id) {
-        return board.find(id);
+        return index.find(id);
     }
 
     @Override
@@ -102,12 +102,12 @@ public final class ClusterRevocations implements RevocationDesk {
 
     @Override
     public List<Revocation> list(Optional<Kind> kind, String after, int most) {
-        return board.list(kind, after, most);
+        return index.list(kind, after, most);
     }
 
     @Override
     public int count() {
-        return board.count();
+        return index.count();
     }
 
     @Override

@@ -32,24 +32,24 @@ class ClusterRevocationsTest {
     void aRevocationHoldsOnEveryNodeWhenItIsAnsweredAndSoDoesTakingItBack() throws Exception {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             List<ClusterRevocations> nodes = start(cluster, 3);
-            long before = nodes.get(2).board().version();
+            long before = nodes.get(2).index().version();
 
             long began = System.nanoTime();
             Spread spread = done(nodes.get(0).revoke(Kind.TOKEN, "id-1", Optional.empty(), "ops"));
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(1));
             assertThat(spread.everywhere()).as(spread.toString()).isTrue();
             assertThat(spread.applied()).hasSize(3);
-            assertThat(nodes).allMatch(node -> node.board().isRevoked(Kind.TOKEN, "id-1"));
-            assertThat(nodes).noneMatch(node -> node.board().isRevoked(Kind.SESSION, "id-1"));
-            assertThat(nodes).noneMatch(node -> node.board().isRevoked(Kind.TOKEN, "id-2"));
-            assertThat(nodes.get(2).board().version()).isGreaterThan(before);
+            assertThat(nodes).allMatch(node -> node.index().isRevoked(Kind.TOKEN, "id-1"));
+            assertThat(nodes).noneMatch(node -> node.index().isRevoked(Kind.SESSION, "id-1"));
+            assertThat(nodes).noneMatch(node -> node.index().isRevoked(Kind.TOKEN, "id-2"));
+            assertThat(nodes.get(2).index().version()).isGreaterThan(before);
             assertThat(nodes.get(1).list(Optional.empty(), "", 10))
                     .extracting(Revocation::value, Revocation::by)
                     .containsExactly(org.assertj.core.groups.Tuple.tuple("id-1", "ops"));
 
             Spread back = done(nodes.get(1).restore(nodes.get(1).idOf(Kind.TOKEN, "id-1")));
             assertThat(back.everywhere()).isTrue();
-            assertThat(nodes).noneMatch(node -> node.board().isRevoked(Kind.TOKEN, "id-1"));
+            assertThat(nodes).noneMatch(node -> node.index().isRevoked(Kind.TOKEN, "id-1"));
         }
     }
 
@@ -77,7 +77,7 @@ class ClusterRevocationsTest {
             done(late.whenCaughtUp());
             assertThat(late.caughtUp()).isTrue();
             assertThat(late.count()).isEqualTo(50);
-            assertThat(late.board().isRevoked(Kind.CONSUMER, "consumer-49")).isTrue();
+            assertThat(late.index().isRevoked(Kind.CONSUMER, "consumer-49")).isTrue();
         }
     }
 
@@ -91,7 +91,7 @@ class ClusterRevocationsTest {
             assertThat(spread.everywhere()).isFalse();
             assertThat(spread.missing()).containsExactly(silent.hostPort().replaceFirst("^[^@]*@", ""));
             assertThat(spread.applied()).hasSize(2);
-            assertThat(nodes.get(1).board().isRevoked(Kind.SESSION, "s")).isTrue();
+            assertThat(nodes.get(1).index().isRevoked(Kind.SESSION, "s")).isTrue();
         }
     }
 
@@ -103,7 +103,7 @@ class ClusterRevocationsTest {
         }
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ClusterRevocations node = start(cluster, 1).get(0);
-            assertThat(node.board().isRevoked(Kind.API_KEY, "ab".repeat(32))).isTrue();
+            assertThat(node.index().isRevoked(Kind.API_KEY, "ab".repeat(32))).isTrue();
         }
     }
 
