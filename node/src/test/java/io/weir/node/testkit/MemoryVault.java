@@ -36,7 +36,7 @@ public final class MemoryVault implements Vault {
     }
 
     @Override
-    public boolean isPossible() {
+    public boolean isAvailable() {
         return possible;
     }
 

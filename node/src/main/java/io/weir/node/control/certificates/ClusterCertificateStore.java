@@ -54,7 +54,7 @@ public final class ClusterCertificateStore {
 
     /** Whether this node has the cluster secret required to store certificates. */
     public boolean isAvailable() {
-        return vault.isPossible();
+        return vault.isAvailable();
     }
 
     /**

@@ -38,7 +38,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     private static final Duration TICK = Duration.ofMillis(250);
 
     /** Ticks that a node without keys waits to receive them, since its replicator has no peers at first. */
-    private static final int PATIENCE = 12;
+    private static final int STARTUP_WAIT_TICKS = 12;
 
     private static final int PART = 16;
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTicketKeys.class);
@@ -72,7 +72,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     /** Subscribes to the cluster's keys, and generates them while this node is the leader. */
     public static ClusterTicketKeys start(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
         ClusterTicketKeys keys = new ClusterTicketKeys(system, sealing, clock);
-        keys.value.subscribe(register -> keys.took(register.getValue()));
+        keys.value.subscribe(register -> keys.onUpdate(register.getValue()));
         system.scheduler().scheduleWithFixedDelay(Duration.ZERO, TICK, keys::tick, system.executionContext());
         return keys;
     }
@@ -85,13 +85,13 @@ public final class ClusterTicketKeys implements TicketKeys {
         }
     }
 
-    private synchronized void took(String now) {
+    private synchronized void onUpdate(String now) {
         if (!now.equals(text)) {
             text = now;
             TicketRing read = read(now);
             unreadable = read == null;
             ring = read == null ? TicketRing.EMPTY : read;
-            show();
+            publish();
         }
     }
 
@@ -115,9 +115,9 @@ public final class ClusterTicketKeys implements TicketKeys {
     private void tick() {
         boolean due;
         synchronized (this) {
-            show();
+            publish();
             ticks++;
-            due = !unreadable && ring.isDue(clock.millis()) && (!ring.keys().isEmpty() || ticks > PATIENCE);
+            due = !unreadable && ring.isDue(clock.millis()) && (!ring.keys().isEmpty() || ticks > STARTUP_WAIT_TICKS);
         }
         if (due && leads() && underWay.compareAndSet(false, true)) {
             rotate().whenComplete((done, failure) -> {
@@ -160,7 +160,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     }
 
     /** Notifies listeners if the keys have changed through time or a remote update. */
-    private synchronized void show() {
+    private synchronized void publish() {
         long now = clock.millis();
         byte[] issuing = ring.issuing(now).map(TicketRing.Key::secret).orElse(new byte[0]);
         List<TicketKey> keys = new ArrayList<>();

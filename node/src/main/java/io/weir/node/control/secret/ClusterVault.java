@@ -74,7 +74,7 @@ public final class ClusterVault implements Vault {
     }
 
     @Override
-    public boolean isPossible() {
+    public boolean isAvailable() {
         return sealing.isPossible();
     }
 
@@ -109,7 +109,7 @@ public final class ClusterVault implements Vault {
     @Override
     public CompletionStage<Optional<byte[]>> fetch(RecordId id) {
         return value(id).read().thenApply(found -> {
-            found.ifPresent(register -> took(id, register));
+            found.ifPresent(register -> onUpdate(id, register));
             return get(id);
         });
     }
@@ -117,7 +117,7 @@ public final class ClusterVault implements Vault {
     @Override
     public CompletionStage<Optional<byte[]>> fetchAgreed(RecordId id) {
         return value(id).readMajority().thenApply(found -> {
-            found.ifPresent(register -> took(id, register));
+            found.ifPresent(register -> onUpdate(id, register));
             return get(id);
         });
     }
@@ -145,7 +145,7 @@ public final class ClusterVault implements Vault {
         // The writer reads its own write at once; subscribers are notified shortly after.
         return value.update(register -> register.withValue(self, sealed))
                 .thenCompose(reach -> value.local().thenApply(found -> {
-                    found.ifPresent(register -> took(id, register));
+                    found.ifPresent(register -> onUpdate(id, register));
                     return reach;
                 }));
     }
@@ -167,18 +167,18 @@ public final class ClusterVault implements Vault {
     private void follow(RecordId id) {
         ReplicatedValue<LWWRegister<String>> value = value(id);
         if (followed.putIfAbsent(id, value) == null) {
-            value.subscribe(register -> took(id, register));
+            value.subscribe(register -> onUpdate(id, register));
         }
     }
 
-    private void took(RecordId id, LWWRegister<String> register) {
-        if (isNews(id, register)) {
+    private void onUpdate(RecordId id, LWWRegister<String> register) {
+        if (storeIfNewer(id, register)) {
             listeners.forEach(listener -> listener.accept(id));
         }
     }
 
     /** A read result may arrive after a newer notification. */
-    private synchronized boolean isNews(RecordId id, LWWRegister<String> register) {
+    private synchronized boolean storeIfNewer(RecordId id, LWWRegister<String> register) {
         String sealed = register.getValue();
         Kept before = records.get(id);
         if (before == null ? sealed.equals(REMOVED) : before.written() >= register.timestamp()) {

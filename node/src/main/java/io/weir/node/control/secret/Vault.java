@@ -37,7 +37,7 @@ public interface Vault {
     }
 
     /** Whether this node has the cluster secret required by {@link #put}. */
-    boolean isPossible();
+    boolean isAvailable();
 
     /** The local copy. Must not be modified. */
     Optional<byte[]> get(RecordId id);
@@ -61,7 +61,7 @@ public interface Vault {
      * Stores or replaces a record. Completes when the nodes have it on disk, or fails with {@link NotReplicatedException} if no
      * majority confirms.
      *
-     * @throws IllegalStateException unless {@link #isPossible}
+     * @throws IllegalStateException unless {@link #isAvailable}
      * @throws IllegalArgumentException if the record is too large or the vault is full
      */
     CompletionStage<WriteQuorum> put(RecordId id, byte[] content);

@@ -65,7 +65,7 @@ final class ClusterVaultTest {
             Await.until(() -> "it is known to be unreadable", () -> d.isUnreadable(SHOP));
             assertTrue(d.get(SHOP).isEmpty());
             Vault e = ClusterVault.start(cluster.system(1), Sealing.IMPOSSIBLE);
-            assertFalse(e.isPossible());
+            assertFalse(e.isAvailable());
             assertThrows(IllegalStateException.class, () -> e.put(SHOP, ONE));
             assertArrayEquals(TWO, a.get(SHOP).orElseThrow());
         }
