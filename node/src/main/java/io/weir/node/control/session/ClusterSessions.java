@@ -88,12 +88,12 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
 
     @Override
     public @Nullable String cached(String upstream, String key) {
-        return cache.useUndoubted(new SessionKey(upstream, key), System.nanoTime());
+        return cache.useIfValidated(new SessionKey(upstream, key), System.nanoTime());
     }
 
     /** Called when an endpoint that had lost its clients becomes usable again. */
     public void returning(EndpointStatus endpoint) {
-        cache.doubt(endpoint.upstream(), endpoint.endpoint());
+        cache.markForRevalidation(endpoint.upstream(), endpoint.endpoint());
     }
 
     @Override

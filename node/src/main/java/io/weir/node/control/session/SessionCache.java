@@ -30,7 +30,7 @@ final class SessionCache {
 
     /** Also returns null if the endpoint had lost its clients, since another node may have moved the session. */
     @Nullable
-    String useUndoubted(SessionKey key, long nowNanos) {
+    String useIfValidated(SessionKey key, long nowNanos) {
         Entry entry = used(key, nowNanos);
         return entry == null || entry.doubted ? null : entry.endpoint;
     }
@@ -49,7 +49,7 @@ final class SessionCache {
     }
 
     /** Marks the sessions of a recovered endpoint for revalidation with their owners. */
-    void doubt(String upstream, String endpoint) {
+    void markForRevalidation(String upstream, String endpoint) {
         entries.forEach((key, entry) -> {
             if (entry.endpoint.equals(endpoint) && key.upstream().equals(upstream)) {
                 entry.doubted = true;

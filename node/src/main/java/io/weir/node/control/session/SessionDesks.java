@@ -42,16 +42,16 @@ final class SessionDesks {
             context.getSystem().receptionist().tell(Receptionist.register(KEY, self));
             timers.startTimerWithFixedDelay(Own.TELL_USED, TELL_USED);
             return Behaviors.receive(Command.class)
-                    .onMessage(Wire.class, wire -> answer(self, wire.message(), cache, owned))
+                    .onMessage(Wire.class, wire -> onMessage(self, wire.message(), cache, owned))
                     .onMessageEquals(Own.TELL_USED, () -> {
-                        tellUsed(self, cache, owners);
+                        reportUsed(self, cache, owners);
                         return Behaviors.same();
                     })
                     .build();
         }));
     }
 
-    private static Behavior<Command> answer(
+    private static Behavior<Command> onMessage(
             ActorRef<SessionDeskMessage> self, SessionDeskMessage message, SessionCache cache, OwnedSessions owned) {
         if (message instanceof SessionDeskMessage.Recall recall) {
             recalled(recall, cache, self);
@@ -78,7 +78,7 @@ final class SessionDesks {
         }
     }
 
-    private static void tellUsed(
+    private static void reportUsed(
             ActorRef<SessionDeskMessage> self, SessionCache cache, BiConsumer<Integer, SessionMessage> owners) {
         cache.usedSinceLastCall(System.nanoTime())
                 .forEach((partition, used) -> MessageParts.of(used, SessionDesks::textBytes)

@@ -3,7 +3,7 @@ package io.weir.node.control.session;
 import io.weir.node.control.session.SessionDesks.OwnedSessions;
 import io.weir.node.control.session.SessionPartition.SessionPartitionCommand.Own;
 import io.weir.node.decide.session.SessionTable;
-import io.weir.node.decide.session.SessionTable.Held;
+import io.weir.node.decide.session.SessionTable.Result;
 import io.weir.node.decide.session.SessionTable.SessionKey;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
@@ -45,9 +45,9 @@ final class SessionPartition {
     private final TimerScheduler<SessionPartitionCommand> timers;
     private final ActorRef<SessionMessage> self;
     private final Set<ActorRef<SessionDeskMessage>> recalling = new HashSet<>();
-    private final Map<Long, Runnable> answers = new HashMap<>();
-    private long told;
-    private Set<ActorRef<SessionDeskMessage>> desks = Set.of();
+    private final Map<Long, Runnable> pendingReplies = new HashMap<>();
+    private long sequence;
+    private Set<ActorRef<SessionDeskMessage>> agents = Set.of();
     private boolean asked;
 
     private SessionPartition(
@@ -74,7 +74,7 @@ final class SessionPartition {
     private Behavior<SessionPartitionCommand> start() {
         owned.add(partition, table);
         ActorRef<Receptionist.Listing> listings =
-                context.messageAdapter(Receptionist.Listing.class, SessionPartitionCommand.Desks::new);
+                context.messageAdapter(Receptionist.Listing.class, SessionPartitionCommand.Agents::new);
         context.getSystem().receptionist().tell(Receptionist.subscribe(SessionDesks.KEY, listings));
         timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
         timers.startTimerWithFixedDelay(Own.SWEEP, SWEEP);
@@ -83,24 +83,24 @@ final class SessionPartition {
 
     private Behavior<SessionPartitionCommand> recalling() {
         return Behaviors.receive(SessionPartitionCommand.class)
-                .onMessage(SessionPartitionCommand.Desks.class, this::askWhatIsCached)
+                .onMessage(SessionPartitionCommand.Agents.class, this::recall)
                 .onMessage(SessionPartitionCommand.Wire.class, this::whileRecalling)
                 .onMessageEquals(Own.RECALL_OVER, this::serve)
-                .onMessage(SessionPartitionCommand.NotRemembered.class, late -> answer(late.number()))
+                .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
                 .onMessageEquals(Own.SWEEP, Behaviors::same)
                 .onMessageEquals(Own.STOP, Behaviors::stopped)
                 .onSignal(PostStop.class, signal -> forget())
                 .build();
     }
 
-    private Behavior<SessionPartitionCommand> askWhatIsCached(SessionPartitionCommand.Desks found) {
-        desks = found.listing().getServiceInstances(SessionDesks.KEY);
-        if (asked || desks.isEmpty()) {
+    private Behavior<SessionPartitionCommand> recall(SessionPartitionCommand.Agents found) {
+        agents = found.listing().getServiceInstances(SessionDesks.KEY);
+        if (asked || agents.isEmpty()) {
             return Behaviors.same();
         }
         asked = true;
-        recalling.addAll(desks);
-        desks.forEach(desk -> desk.tell(new SessionDeskMessage.Recall(partition, self)));
+        recalling.addAll(agents);
+        agents.forEach(desk -> desk.tell(new SessionDeskMessage.Recall(partition, self)));
         return Behaviors.same();
     }
 
@@ -122,15 +122,15 @@ final class SessionPartition {
     private Behavior<SessionPartitionCommand> serving() {
         return Behaviors.receive(SessionPartitionCommand.class)
                 .onMessage(SessionPartitionCommand.Wire.class, this::whileServing)
-                .onMessage(SessionPartitionCommand.Desks.class, found -> {
-                    desks = found.listing().getServiceInstances(SessionDesks.KEY);
+                .onMessage(SessionPartitionCommand.Agents.class, found -> {
+                    agents = found.listing().getServiceInstances(SessionDesks.KEY);
                     return Behaviors.same();
                 })
                 .onMessageEquals(Own.SWEEP, () -> {
                     table.expire(System.nanoTime());
                     return Behaviors.same();
                 })
-                .onMessage(SessionPartitionCommand.NotRemembered.class, late -> answer(late.number()))
+                .onMessage(SessionPartitionCommand.NotRemembered.class, late -> reply(late.number()))
                 .onMessageEquals(Own.RECALL_OVER, Behaviors::same)
                 .onMessageEquals(Own.STOP, Behaviors::stopped)
                 .onSignal(PostStop.class, signal -> forget())
@@ -146,7 +146,7 @@ final class SessionPartition {
         } else if (message instanceof SessionMessage.Recalled late) {
             adopt(late);
         } else if (message instanceof SessionMessage.Remembered remembered) {
-            return answer(remembered.number());
+            return reply(remembered.number());
         }
         return Behaviors.same();
     }
@@ -154,37 +154,37 @@ final class SessionPartition {
     private void assign(SessionMessage.Assign assign) {
         SessionKey key = new SessionKey(assign.upstream(), assign.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(assign.idleMillis());
-        Held held = table.propose(key, assign.proposed(), assign.lost(), idleNanos, System.nanoTime());
+        Result held = table.propose(key, assign.proposed(), assign.lost(), idleNanos, System.nanoTime());
         Runnable answer = () -> assign.replyTo().tell(new SessionMessage.Assigned(held.endpoint()));
-        boolean awaited = held.news() && tellOthers(sessionOf(key, held, assign.idleMillis()));
+        boolean awaited = held.needsReplication() && replicate(sessionOf(key, held, assign.idleMillis()));
         if (awaited) {
-            answers.put(told, answer);
-            timers.startSingleTimer(told, new SessionPartitionCommand.NotRemembered(told), REMEMBER_BOUND);
+            pendingReplies.put(sequence, answer);
+            timers.startSingleTimer(sequence, new SessionPartitionCommand.NotRemembered(sequence), REMEMBER_BOUND);
         } else {
             answer.run();
         }
     }
 
-    private static SessionMessage.Session sessionOf(SessionKey key, Held held, long idleMillis) {
+    private static SessionMessage.Session sessionOf(SessionKey key, Result held, long idleMillis) {
         return new SessionMessage.Session(key.upstream(), key.key(), held.endpoint(), idleMillis);
     }
 
     /** Replicates the session under a new sequence number. Returns whether there is any other node. */
-    private boolean tellOthers(SessionMessage.Session session) {
-        told++;
+    private boolean replicate(SessionMessage.Session session) {
+        sequence++;
         boolean somebody = false;
-        for (ActorRef<SessionDeskMessage> desk : desks) {
+        for (ActorRef<SessionDeskMessage> desk : agents) {
             // A reference within this node has no host.
             if (desk.path().address().hasGlobalScope()) {
-                desk.tell(new SessionDeskMessage.Remember(session, told, self));
+                desk.tell(new SessionDeskMessage.Remember(session, sequence, self));
                 somebody = true;
             }
         }
         return somebody;
     }
 
-    private Behavior<SessionPartitionCommand> answer(long number) {
-        Runnable answer = answers.remove(number);
+    private Behavior<SessionPartitionCommand> reply(long number) {
+        Runnable answer = pendingReplies.remove(number);
         if (answer != null) {
             timers.cancel(number);
             answer.run();
@@ -195,10 +195,10 @@ final class SessionPartition {
     private void refresh(SessionMessage.Session session, ActorRef<SessionDeskMessage> desk) {
         SessionKey key = new SessionKey(session.upstream(), session.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(session.idleMillis());
-        Held held = table.refresh(key, session.endpoint(), idleNanos, System.nanoTime());
+        Result held = table.refresh(key, session.endpoint(), idleNanos, System.nanoTime());
         SessionMessage.Session holds = sessionOf(key, held, session.idleMillis());
-        if (held.news()) {
-            tellOthers(holds);
+        if (held.needsReplication()) {
+            replicate(holds);
         }
         if (!held.endpoint().equals(session.endpoint())) {
             desk.tell(new SessionDeskMessage.Remember(holds, 0, self));
@@ -223,7 +223,7 @@ final class SessionPartition {
         record Wire(SessionMessage message) implements SessionPartitionCommand {}
 
         /** The session agents of all nodes. */
-        record Desks(Receptionist.Listing listing) implements SessionPartitionCommand {}
+        record Agents(Receptionist.Listing listing) implements SessionPartitionCommand {}
 
         /** No other node confirmed its copy in time. */
         record NotRemembered(long number) implements SessionPartitionCommand {}

@@ -30,18 +30,18 @@ public final class SessionTable {
      * @param lost the endpoint that the proposer can no longer use, or null
      * @param idleNanos the idle timeout
      */
-    public synchronized Held propose(
+    public synchronized Result propose(
             SessionKey key, String proposed, @Nullable String lost, long idleNanos, long nowNanos) {
         Assignment current = live(key, nowNanos);
         if (current != null && !current.endpoint.equals(lost)) {
-            return new Held(current.endpoint, current.use(idleNanos, nowNanos));
+            return new Result(current.endpoint, current.use(idleNanos, nowNanos));
         }
         put(key, proposed, idleNanos, nowNanos);
-        return new Held(proposed, true);
+        return new Result(proposed, true);
     }
 
     /** Refreshes an assignment that a node used, or adopts it if unknown, which is how a new owner recovers. */
-    public synchronized Held refresh(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
+    public synchronized Result refresh(SessionKey key, String endpoint, long idleNanos, long nowNanos) {
         return propose(key, endpoint, null, idleNanos, nowNanos);
     }
 
@@ -97,9 +97,9 @@ public final class SessionTable {
     /**
      * A key's current assignment.
      *
-     * @param news whether to replicate it: it is new, changed, or was last replicated a quarter of its idle timeout ago
+     * @param needsReplication whether to replicate it: it is new, changed, or was last replicated a quarter of its idle timeout ago
      */
-    public record Held(String endpoint, boolean news) {}
+    public record Result(String endpoint, boolean needsReplication) {}
 
     private static final class Assignment {
         private final String endpoint;

@@ -2,7 +2,7 @@ package io.weir.node.decide.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.session.SessionTable.Held;
+import io.weir.node.decide.session.SessionTable.Result;
 import io.weir.node.decide.session.SessionTable.SessionKey;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,8 +17,8 @@ class SessionTableTest {
 
     @Test
     void theFirstProposalWinsAndOthersFollow() {
-        assertThat(table.propose(KEY, "a:1", null, IDLE, 0)).isEqualTo(new Held("a:1", true));
-        assertThat(table.propose(KEY, "b:1", null, IDLE, 1)).isEqualTo(new Held("a:1", false));
+        assertThat(table.propose(KEY, "a:1", null, IDLE, 0)).isEqualTo(new Result("a:1", true));
+        assertThat(table.propose(KEY, "b:1", null, IDLE, 1)).isEqualTo(new Result("a:1", false));
     }
 
     @Test
@@ -26,26 +26,27 @@ class SessionTableTest {
         table.propose(KEY, "a:1", null, IDLE, 0);
         assertThat(table.propose(KEY, "c:1", "b:1", IDLE, 1))
                 .as("somebody lost another endpoint")
-                .isEqualTo(new Held("a:1", false));
-        assertThat(table.propose(KEY, "b:1", "a:1", IDLE, 2)).isEqualTo(new Held("b:1", true));
+                .isEqualTo(new Result("a:1", false));
+        assertThat(table.propose(KEY, "b:1", "a:1", IDLE, 2)).isEqualTo(new Result("b:1", true));
         assertThat(table.propose(KEY, "c:1", "a:1", IDLE, 3))
                 .as("the second to lose it follows the first")
-                .isEqualTo(new Held("b:1", false));
+                .isEqualTo(new Result("b:1", false));
     }
 
     @Test
     void theOthersAreToldThatASessionIsStillInUseFourTimesInItsIdleTime() {
         table.propose(KEY, "a:1", null, IDLE, 0);
-        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 4).news()).isFalse();
-        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 4 + 1).news()).isTrue();
-        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 2).news()).isFalse();
+        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 4).needsReplication()).isFalse();
+        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 4 + 1).needsReplication())
+                .isTrue();
+        assertThat(table.refresh(KEY, "a:1", IDLE, IDLE / 2).needsReplication()).isFalse();
     }
 
     @Test
     void anIdleAssignmentIsForgotten() {
         table.propose(KEY, "a:1", null, IDLE, 0);
         table.propose(KEY, "x:1", null, IDLE, IDLE);
-        assertThat(table.propose(KEY, "b:1", null, IDLE, 2 * IDLE + 1)).isEqualTo(new Held("b:1", true));
+        assertThat(table.propose(KEY, "b:1", null, IDLE, 2 * IDLE + 1)).isEqualTo(new Result("b:1", true));
         table.expire(10 * IDLE);
         assertThat(table.size()).isZero();
     }
