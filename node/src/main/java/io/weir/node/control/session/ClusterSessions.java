@@ -1,6 +1,6 @@
 package io.weir.node.control.session;
 
-import io.weir.node.control.session.SessionDesks.OwnedSessions;
+import io.weir.node.control.session.SessionAgent.OwnedSessions;
 import io.weir.node.control.session.SessionPartition.SessionPartitionCommand;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.session.SessionTable.SessionKey;
@@ -75,7 +75,7 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
                         sessions::save,
                         system.dispatchers().lookup(DispatcherSelector.blocking()));
         system.systemActorOf(
-                SessionDesks.create(sessions.cache, sessions.owned, sessions::tell),
+                SessionAgent.create(sessions.cache, sessions.owned, sessions::tell),
                 "weir-session-desk",
                 Props.empty());
         return sessions;
@@ -128,7 +128,7 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
     public CompletionStage<SessionsView> sessions(String upstream, int most) {
         CompletionStage<Receptionist.Listing> desks = AskPattern.ask(
                 system.receptionist(),
-                (ActorRef<Receptionist.Listing> replyTo) -> Receptionist.find(SessionDesks.KEY, replyTo),
+                (ActorRef<Receptionist.Listing> replyTo) -> Receptionist.find(SessionAgent.KEY, replyTo),
                 OWNER_BOUND,
                 system.scheduler());
         return desks.thenCompose(listing -> gather(upstream, most, listing));
@@ -146,7 +146,7 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
 
     private CompletionStage<SessionsView> gather(String upstream, int most, Receptionist.Listing listing) {
         CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
-        for (ActorRef<SessionDeskMessage> desk : listing.getServiceInstances(SessionDesks.KEY)) {
+        for (ActorRef<SessionDeskMessage> desk : listing.getServiceInstances(SessionAgent.KEY)) {
             CompletionStage<SessionDeskMessage.Owned> part = AskPattern.ask(
                     desk,
                     (ActorRef<SessionDeskMessage.Owned> replyTo) ->

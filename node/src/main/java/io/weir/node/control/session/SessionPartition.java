@@ -1,6 +1,6 @@
 package io.weir.node.control.session;
 
-import io.weir.node.control.session.SessionDesks.OwnedSessions;
+import io.weir.node.control.session.SessionAgent.OwnedSessions;
 import io.weir.node.control.session.SessionPartition.SessionPartitionCommand.Own;
 import io.weir.node.decide.session.SessionTable;
 import io.weir.node.decide.session.SessionTable.Result;
@@ -75,7 +75,7 @@ final class SessionPartition {
         owned.add(partition, table);
         ActorRef<Receptionist.Listing> listings =
                 context.messageAdapter(Receptionist.Listing.class, SessionPartitionCommand.Agents::new);
-        context.getSystem().receptionist().tell(Receptionist.subscribe(SessionDesks.KEY, listings));
+        context.getSystem().receptionist().tell(Receptionist.subscribe(SessionAgent.KEY, listings));
         timers.startSingleTimer(Own.RECALL_OVER, RECALL_BOUND);
         timers.startTimerWithFixedDelay(Own.SWEEP, SWEEP);
         return recalling();
@@ -94,7 +94,7 @@ final class SessionPartition {
     }
 
     private Behavior<SessionPartitionCommand> recall(SessionPartitionCommand.Agents found) {
-        agents = found.listing().getServiceInstances(SessionDesks.KEY);
+        agents = found.listing().getServiceInstances(SessionAgent.KEY);
         if (asked || agents.isEmpty()) {
             return Behaviors.same();
         }
@@ -123,7 +123,7 @@ final class SessionPartition {
         return Behaviors.receive(SessionPartitionCommand.class)
                 .onMessage(SessionPartitionCommand.Wire.class, this::whileServing)
                 .onMessage(SessionPartitionCommand.Agents.class, found -> {
-                    agents = found.listing().getServiceInstances(SessionDesks.KEY);
+                    agents = found.listing().getServiceInstances(SessionAgent.KEY);
                     return Behaviors.same();
                 })
                 .onMessageEquals(Own.SWEEP, () -> {

@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /** The actor for this node's session cache: reports usage to owners, replies to recalls and caches the owners' decisions. */
-final class SessionDesks {
+final class SessionAgent {
     static final ServiceKey<SessionDeskMessage> KEY = ServiceKey.create(SessionDeskMessage.class, "weir-session-desk");
 
     private static final Duration TELL_USED = Duration.ofSeconds(1);
@@ -32,7 +32,7 @@ final class SessionDesks {
         TELL_USED
     }
 
-    private SessionDesks() {}
+    private SessionAgent() {}
 
     /** @param owners sends a message to the owner of a partition */
     static Behavior<Command> create(
@@ -63,7 +63,7 @@ final class SessionDesks {
             remember.owner().tell(new SessionMessage.Remembered(remember.number()));
         } else if (message instanceof SessionDeskMessage.ListOwned list) {
             SessionDeskMessage.Owned all = owned.list(list.upstream(), list.most());
-            List<Session> first = MessageParts.first(all.sessions(), SessionDesks::textBytes);
+            List<Session> first = MessageParts.first(all.sessions(), SessionAgent::textBytes);
             list.replyTo().tell(new SessionDeskMessage.Owned(all.count(), first));
         }
         return Behaviors.same();
@@ -72,7 +72,7 @@ final class SessionDesks {
     private static void recalled(
             SessionDeskMessage.Recall recall, SessionCache cache, ActorRef<SessionDeskMessage> self) {
         List<List<Session>> parts =
-                MessageParts.of(cache.ofPartition(recall.partition(), System.nanoTime()), SessionDesks::textBytes);
+                MessageParts.of(cache.ofPartition(recall.partition(), System.nanoTime()), SessionAgent::textBytes);
         for (int i = 0; i < parts.size(); i++) {
             recall.owner().tell(new SessionMessage.Recalled(parts.get(i), i == parts.size() - 1, self));
         }
@@ -81,7 +81,7 @@ final class SessionDesks {
     private static void reportUsed(
             ActorRef<SessionDeskMessage> self, SessionCache cache, BiConsumer<Integer, SessionMessage> owners) {
         cache.usedSinceLastCall(System.nanoTime())
-                .forEach((partition, used) -> MessageParts.of(used, SessionDesks::textBytes)
+                .forEach((partition, used) -> MessageParts.of(used, SessionAgent::textBytes)
                         .forEach(part -> owners.accept(partition, new SessionMessage.Refresh(part, self))));
     }
 
