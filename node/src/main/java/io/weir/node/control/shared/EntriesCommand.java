@@ -4,7 +4,7 @@ import io.weir.protocol.cluster.EntryMessage;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 
-/** The protocol of {@link EntriesKeeper}. */
+/** The protocol of {@link EntriesSubscriber}. */
 sealed interface EntriesCommand {
     record Wire(EntryMessage message) implements EntriesCommand {}
 

@@ -77,8 +77,8 @@ public final class SharedEntries {
         EntryShards keys = new EntryShards(name, shards);
         SyncState catchUp = new SyncState();
         ActorRef<EntriesCommand> keeper =
-                system.systemActorOf(EntriesKeeper.create(keys, catchUp, listener), "weir-" + name, Props.empty());
-        system.systemActorOf(EntriesKeeper.forward(keeper), keys.wire(), Props.empty());
+                system.systemActorOf(EntriesSubscriber.create(keys, catchUp, listener), "weir-" + name, Props.empty());
+        system.systemActorOf(EntriesSubscriber.forward(keeper), keys.wire(), Props.empty());
         return new SharedEntries(system, keys, catchUp, keeper);
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.control.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.control.shared.EntriesKeeper.ShardContent;
+import io.weir.node.control.shared.EntriesSubscriber.ShardContent;
 import java.util.Map;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.UniqueAddress;

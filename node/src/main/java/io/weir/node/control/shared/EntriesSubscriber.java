@@ -36,7 +36,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
  * Subscribes to all shards and reports changes. After joining or regaining a majority, a node has caught up only once
  * it has read every shard from a majority.
  */
-final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
+final class EntriesSubscriber extends AbstractBehavior<EntriesCommand> {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration COMPARE_BOUND = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -71,7 +71,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
 
     private record Waiting(Await await, long untilNanos) {}
 
-    private EntriesKeeper(
+    private EntriesSubscriber(
             ActorContext<EntriesCommand> context,
             TimerScheduler<EntriesCommand> timers,
             ReplicatorMessageAdapter<EntriesCommand, LWWMap<String, String>> replicator,
@@ -102,7 +102,7 @@ final class EntriesKeeper extends AbstractBehavior<EntriesCommand> {
     static Behavior<EntriesCommand> create(EntryShards shards, SyncState catchUp, SharedEntries.Listener listener) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> DistributedData.withReplicatorMessageAdapter(
                 (ReplicatorMessageAdapter<EntriesCommand, LWWMap<String, String>> replicator) ->
-                        new EntriesKeeper(context, timers, replicator, shards, catchUp, listener))));
+                        new EntriesSubscriber(context, timers, replicator, shards, catchUp, listener))));
     }
 
     static Behavior<EntryMessage> forward(ActorRef<EntriesCommand> keeper) {
