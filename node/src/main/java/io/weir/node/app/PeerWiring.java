@@ -44,7 +44,7 @@ final class PeerWiring {
         PeerTls tls = settings.tls().map(files -> tls(files, system, blocking)).orElse(null);
         HostPort address = new HostPort(settings.address().host(), settings.peerPort());
         try {
-            int port = dataPlane.openDoor(address, server, tls).getPort();
+            int port = dataPlane.openPeerListener(address, server, tls).getPort();
             peers.open(port, statuses, clientTls(tls));
             caches.share(peers);
             LOG.info("other nodes request cached responses at {}:{}", address.host(), port);

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * only the snapshot. Thread-safe.
  */
 public final class DataPlane implements Observations, Probes {
-    private static final long LOOK_MILLIS = 5;
+    private static final long POLL_MILLIS = 5;
     private static final long CLOSING_NANOS = 500_000_000L;
 
     private final Transports transport;
@@ -82,10 +82,10 @@ public final class DataPlane implements Observations, Probes {
         }
         fronts = new TlsFronts(tls);
         listeners = new ListenerSet(traffic, settings.portOffset, fronts);
-        snapshots.onActivate(next -> traffic.forEach(DataPlane::forgetSheets));
+        snapshots.onActivate(next -> traffic.forEach(DataPlane::clearPreparedRoutes));
     }
 
-    private static void forgetSheets(LoopTraffic traffic) {
+    private static void clearPreparedRoutes(LoopTraffic traffic) {
         EventLoop events = traffic.loop().events();
         if (!events.isShuttingDown()) {
             events.execute(traffic::forgetSheets);
@@ -137,7 +137,7 @@ public final class DataPlane implements Observations, Probes {
      * @return where it listens
      * @throws io.weir.policy.api.StagingException when it cannot listen there
      */
-    public InetSocketAddress openDoor(HostPort address, Filter doorkeeper, @Nullable PeerTls tls) {
+    public InetSocketAddress openPeerListener(HostPort address, Filter doorkeeper, @Nullable PeerTls tls) {
         return listeners.openDoor(Door.listener(address), Door.route(doorkeeper), tls == null ? null : tls::server);
     }
 
@@ -166,11 +166,11 @@ public final class DataPlane implements Observations, Probes {
         listeners.close();
         traffic.forEach(one -> one.loop().events().execute(one::drain));
         CompletableFuture<Void> done = new CompletableFuture<>();
-        look(LoopTraffic::connections, System.nanoTime() + grace.toNanos(), done);
+        awaitIdle(LoopTraffic::connections, System.nanoTime() + grace.toNanos(), done);
         return done;
     }
 
-    private void look(ToIntFunction<LoopTraffic> count, long deadline, CompletableFuture<Void> done) {
+    private void awaitIdle(ToIntFunction<LoopTraffic> count, long deadline, CompletableFuture<Void> done) {
         List<CompletableFuture<Integer>> counts = traffic.stream()
                 .map(one -> CompletableFuture.supplyAsync(
                         () -> count.applyAsInt(one), one.loop().events()))
@@ -186,7 +186,7 @@ public final class DataPlane implements Observations, Probes {
                 traffic.get(0)
                         .loop()
                         .events()
-                        .schedule(() -> look(count, deadline, done), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                        .schedule(() -> awaitIdle(count, deadline, done), POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }
@@ -200,7 +200,7 @@ public final class DataPlane implements Observations, Probes {
         listeners.close();
         abort();
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        look(LoopTraffic::allConnections, System.nanoTime() + CLOSING_NANOS, closed);
+        awaitIdle(LoopTraffic::allConnections, System.nanoTime() + CLOSING_NANOS, closed);
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         closed.thenRun(
                 () -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(done -> stopped.complete(null)));

@@ -146,7 +146,7 @@ public final class TestGateway implements AutoCloseable {
 
     /** Lets other nodes ask this one. */
     public InetSocketAddress openDoor(Filter doorkeeper, @Nullable PeerTls secured) {
-        return plane.openDoor(new HostPort("127.0.0.1", 0), doorkeeper, secured);
+        return plane.openPeerListener(new HostPort("127.0.0.1", 0), doorkeeper, secured);
     }
 
     /** Of its snapshot. */
