@@ -8,7 +8,7 @@ import io.weir.config.model.Listener.ListenerLimits;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTimeouts;
 import io.weir.config.model.Route.Action;
-import io.weir.node.dataplane.accept.Binder.BoundListener;
+import io.weir.node.dataplane.accept.ListenerBinder.BoundListener;
 import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.tls.TlsFront;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * connections whatever else changes. Thread-safe; staging blocks, never on a loop.
  */
 public final class ListenerSet {
-    private final Binder binder;
+    private final ListenerBinder binder;
     private final TlsFronts tls;
     private Map<Place, BoundListener> live = new LinkedHashMap<>();
     private Map<String, InetSocketAddress> listening = Map.of();
@@ -48,7 +48,7 @@ public final class ListenerSet {
 
     /** @param portOffset added to each nonzero listener port */
     public ListenerSet(List<LoopTraffic> traffic, int portOffset, TlsFronts tls) {
-        this.binder = new Binder(traffic, portOffset);
+        this.binder = new ListenerBinder(traffic, portOffset);
         this.tls = tls;
     }
 

@@ -35,13 +35,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a listener's sockets without accepting yet. Blocks; never call on an event loop. */
-final class Binder {
+final class ListenerBinder {
     private static final int BACKLOG = 4096;
 
     private final List<LoopTraffic> traffic;
     private final int portOffset;
 
-    Binder(List<LoopTraffic> traffic, int portOffset) {
+    ListenerBinder(List<LoopTraffic> traffic, int portOffset) {
         this.traffic = traffic;
         this.portOffset = portOffset;
     }
