@@ -9,7 +9,7 @@ import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.accept.ListenerSet;
-import io.weir.node.dataplane.accept.ListenerSet.Door;
+import io.weir.node.dataplane.accept.ListenerSet.PeerListener;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
@@ -138,7 +138,8 @@ public final class DataPlane implements Observations, Probes {
      * @throws io.weir.policy.api.StagingException when it cannot listen there
      */
     public InetSocketAddress openPeerListener(HostPort address, Filter doorkeeper, @Nullable PeerTls tls) {
-        return listeners.openDoor(Door.listener(address), Door.route(doorkeeper), tls == null ? null : tls::server);
+        return listeners.openPeerListener(
+                PeerListener.listener(address), PeerListener.route(doorkeeper), tls == null ? null : tls::server);
     }
 
     @Override

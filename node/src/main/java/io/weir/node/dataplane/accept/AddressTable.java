@@ -22,10 +22,10 @@ final class AddressTable {
     /** Addresses beyond this number are admitted untracked. */
     static final int MAX = 131_072;
 
-    private static final int LOOKED_AT = 2;
+    private static final int EVICTION_CHECKS = 2;
 
-    private final ConcurrentHashMap<Long, Visitor> visitors = new ConcurrentHashMap<>();
-    private final ConcurrentLinkedQueue<Visitor> leaving = new ConcurrentLinkedQueue<>();
+    private final ConcurrentHashMap<Long, ClientAddressState> entries = new ConcurrentHashMap<>();
+    private final ConcurrentLinkedQueue<ClientAddressState> leaving = new ConcurrentLinkedQueue<>();
     private final int most;
 
     AddressTable() {
@@ -38,15 +38,15 @@ final class AddressTable {
 
     /** The address's entry, or null if the table is full. It may be retired before the caller enters it. */
     @Nullable
-    Visitor of(InetAddress address, long now) {
+    ClientAddressState of(InetAddress address, long now) {
         forget(now);
         Long key = key(address.getAddress());
-        Visitor known = visitors.get(key);
-        if (known != null || visitors.mappingCount() >= most) {
+        ClientAddressState known = entries.get(key);
+        if (known != null || entries.mappingCount() >= most) {
             return known;
         }
-        Visitor fresh = new Visitor(key, now);
-        Visitor other = visitors.putIfAbsent(key, fresh);
+        ClientAddressState fresh = new ClientAddressState(key, now);
+        ClientAddressState other = entries.putIfAbsent(key, fresh);
         return other == null ? fresh : other;
     }
 
@@ -60,18 +60,18 @@ final class AddressTable {
     }
 
     /** Called when a connection is closed or rejected. */
-    void leave(Visitor visitor, long now) {
+    void leave(ClientAddressState visitor, long now) {
         if (visitor.leave() && !drop(visitor, now)) {
             queue(visitor);
         }
     }
 
     /** Removes a retired entry. Any thread that finds one may do so. */
-    void remove(Visitor retired) {
-        visitors.remove(retired.key, retired);
+    void remove(ClientAddressState retired) {
+        entries.remove(retired.key, retired);
     }
 
-    private boolean drop(Visitor visitor, long now) {
+    private boolean drop(ClientAddressState visitor, long now) {
         boolean retired = visitor.retire(now);
         if (retired) {
             remove(visitor);
@@ -79,15 +79,15 @@ final class AddressTable {
         return retired;
     }
 
-    private void queue(Visitor visitor) {
+    private void queue(ClientAddressState visitor) {
         if (visitor.queue()) {
             leaving.add(visitor);
         }
     }
 
     private void forget(long now) {
-        for (int i = 0; i < LOOKED_AT; i++) {
-            Visitor visitor = leaving.poll();
+        for (int i = 0; i < EVICTION_CHECKS; i++) {
+            ClientAddressState visitor = leaving.poll();
             if (visitor == null) {
                 return;
             }
@@ -100,11 +100,11 @@ final class AddressTable {
 
     /** Number of tracked addresses. */
     long size() {
-        return visitors.mappingCount();
+        return entries.mappingCount();
     }
 
     /** The state of an address that has open or recent connections. Thread-safe. */
-    static final class Visitor {
+    static final class ClientAddressState {
         private static final int RETIRED = -1;
 
         final Long key;
@@ -120,7 +120,7 @@ final class AddressTable {
             RETIRED
         }
 
-        Visitor(Long key, long now) {
+        ClientAddressState(Long key, long now) {
             this.key = key;
             this.fullAt = new AtomicLong(now);
         }
@@ -147,7 +147,7 @@ final class AddressTable {
         }
 
         /** Whether the rate allows another connection now. If so, it is counted. */
-        boolean keeps(Pace pace, long now) {
+        boolean tryAcquire(Pace pace, long now) {
             long before = fullAt.get();
             while (pace.admits(before, now)) {
                 if (fullAt.compareAndSet(before, pace.after(before, now))) {
@@ -193,25 +193,25 @@ final class AddressTable {
             boolean trusted = gate.trusts(address);
             PerAddress limits = gate.perAddress();
             int most = trusted || limits.connections() == 0 ? Integer.MAX_VALUE : limits.connections();
-            Visitor visitor = addresses.of(address, now);
-            Visitor.Entry entry = visitor == null ? Visitor.Entry.IN : visitor.enter(most);
-            while (visitor != null && entry == Visitor.Entry.RETIRED) {
+            ClientAddressState visitor = addresses.of(address, now);
+            ClientAddressState.Entry entry = visitor == null ? ClientAddressState.Entry.IN : visitor.enter(most);
+            while (visitor != null && entry == ClientAddressState.Entry.RETIRED) {
                 addresses.remove(visitor);
                 visitor = addresses.of(address, now);
-                entry = visitor == null ? Visitor.Entry.IN : visitor.enter(most);
+                entry = visitor == null ? ClientAddressState.Entry.IN : visitor.enter(most);
             }
             if (visitor == null) {
                 return null;
             }
-            if (entry == Visitor.Entry.FULL) {
+            if (entry == ClientAddressState.Entry.FULL) {
                 return ConnectionRefusal.CONNECTIONS_PER_ADDRESS;
             }
             Pace pace = gate.pace();
-            if (pace != null && !trusted && !visitor.keeps(pace, now)) {
+            if (pace != null && !trusted && !visitor.tryAcquire(pace, now)) {
                 addresses.leave(visitor, now);
                 return ConnectionRefusal.NEW_CONNECTIONS_PER_ADDRESS;
             }
-            Visitor entered = visitor;
+            ClientAddressState entered = visitor;
             connection.closeFuture().addListener(closed -> addresses.leave(entered, System.nanoTime()));
             return null;
         }

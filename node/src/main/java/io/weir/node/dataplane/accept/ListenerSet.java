@@ -34,15 +34,15 @@ import org.jspecify.annotations.Nullable;
 public final class ListenerSet {
     private final ListenerBinder binder;
     private final TlsFronts tls;
-    private Map<Place, BoundListener> live = new LinkedHashMap<>();
+    private Map<Key, BoundListener> live = new LinkedHashMap<>();
     private Map<String, InetSocketAddress> listening = Map.of();
-    private @Nullable BoundListener door;
+    private @Nullable BoundListener peerListener;
     private boolean closed;
 
     /** A listener's identity across revisions: its address, or its name if the port is 0. */
-    private record Place(HostPort address, String name) {
-        static Place of(Listener listener) {
-            return new Place(listener.address(), listener.address().port() == 0 ? listener.name() : "");
+    private record Key(HostPort address, String name) {
+        static Key of(Listener listener) {
+            return new Key(listener.address(), listener.address().port() == 0 ? listener.name() : "");
         }
     }
 
@@ -64,11 +64,11 @@ public final class ListenerSet {
     public synchronized Staged stage(List<Listener> wanted) {
         Map<String, @Nullable TlsFront> fronts = new LinkedHashMap<>();
         wanted.forEach(listener -> fronts.put(listener.name(), tls.stage(listener)));
-        Map<Place, BoundListener> fresh = new LinkedHashMap<>();
+        Map<Key, BoundListener> fresh = new LinkedHashMap<>();
         try {
             for (Listener listener : wanted) {
-                if (!live.containsKey(Place.of(listener))) {
-                    fresh.put(Place.of(listener), binder.bind(listener, fronts.get(listener.name())));
+                if (!live.containsKey(Key.of(listener))) {
+                    fresh.put(Key.of(listener), binder.bind(listener, fronts.get(listener.name())));
                 }
             }
         } catch (RuntimeException e) {
@@ -89,15 +89,15 @@ public final class ListenerSet {
     }
 
     private synchronized void activate(
-            List<Listener> wanted, Map<Place, BoundListener> fresh, Map<String, @Nullable TlsFront> fronts) {
+            List<Listener> wanted, Map<Key, BoundListener> fresh, Map<String, @Nullable TlsFront> fronts) {
         tls.activate(fronts.values().stream().filter(Objects::nonNull).toList());
-        Map<Place, BoundListener> before = new LinkedHashMap<>(live);
-        Map<Place, BoundListener> next = new LinkedHashMap<>();
+        Map<Key, BoundListener> before = new LinkedHashMap<>(live);
+        Map<Key, BoundListener> next = new LinkedHashMap<>();
         Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
         List<BoundListener> opening = new ArrayList<>();
         for (Listener listener : wanted) {
-            BoundListener kept = before.remove(Place.of(listener));
-            BoundListener bound = kept == null ? fresh.get(Place.of(listener)) : kept;
+            BoundListener kept = before.remove(Key.of(listener));
+            BoundListener bound = kept == null ? fresh.get(Key.of(listener)) : kept;
             if (bound == null) {
                 throw new IllegalStateException("not staged: " + listener.address());
             }
@@ -105,7 +105,7 @@ public final class ListenerSet {
                 opening.add(bound);
             }
             bound.gate().follow(listener, fronts.get(listener.name()));
-            next.put(Place.of(listener), bound);
+            next.put(Key.of(listener), bound);
             addresses.put(listener.name(), bound.local());
         }
         live = next;
@@ -121,10 +121,10 @@ public final class ListenerSet {
      * @param secured null for plaintext
      * @return the bound address
      */
-    public synchronized InetSocketAddress openDoor(
+    public synchronized InetSocketAddress openPeerListener(
             Listener listener, RoutePlan own, @Nullable Supplier<SslContext> secured) {
         BoundListener bound = binder.bind(listener, new ListenerGate(listener, own), secured);
-        door = bound;
+        peerListener = bound;
         bound.accept();
         return bound.local();
     }
@@ -138,20 +138,20 @@ public final class ListenerSet {
     public synchronized void close() {
         closed = true;
         live.values().forEach(BoundListener::close);
-        BoundListener known = door;
+        BoundListener known = peerListener;
         if (known != null) {
             known.close();
         }
     }
 
     /** The internal listener for other nodes, and its only route. */
-    public static final class Door {
+    public static final class PeerListener {
         private static final String NAME = "weir-peers";
         private static final int HEAD_BYTES = 128 * 1024;
         private static final int FIELDS = 512;
         private static final int CONNECTIONS = 4096;
 
-        private Door() {}
+        private PeerListener() {}
 
         public static Listener listener(HostPort address) {
             return new Listener(

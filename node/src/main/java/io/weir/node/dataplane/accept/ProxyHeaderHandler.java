@@ -31,7 +31,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     private final Timed clock = new Timed() {
         @Override
         protected void onDeadline(long nowNanos) {
-            late();
+            onTimeout();
         }
     };
     private @Nullable ChannelHandlerContext context;
@@ -103,7 +103,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void late() {
+    private void onTimeout() {
         ChannelHandlerContext own = context;
         if (own != null && !done) {
             refuse(own, ConnectionRefusal.PROXY_PROTOCOL);

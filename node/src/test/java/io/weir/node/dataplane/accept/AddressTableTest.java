@@ -2,7 +2,7 @@ package io.weir.node.dataplane.accept;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.accept.AddressTable.Visitor;
+import io.weir.node.dataplane.accept.AddressTable.ClientAddressState;
 import io.weir.node.decide.protect.Pace;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -23,9 +23,9 @@ final class AddressTableTest {
         }
     }
 
-    private static Visitor enter(AddressTable table, String figures, long now) {
-        Visitor visitor = Objects.requireNonNull(table.of(address(figures), now));
-        assertThat(visitor.enter(Integer.MAX_VALUE)).isEqualTo(Visitor.Entry.IN);
+    private static ClientAddressState enter(AddressTable table, String figures, long now) {
+        ClientAddressState visitor = Objects.requireNonNull(table.of(address(figures), now));
+        assertThat(visitor.enter(Integer.MAX_VALUE)).isEqualTo(ClientAddressState.Entry.IN);
         return visitor;
     }
 
@@ -49,24 +49,24 @@ final class AddressTableTest {
     @Test
     void anAddressIsForgottenWithItsLastConnection() {
         AddressTable table = new AddressTable();
-        Visitor first = enter(table, "10.0.0.1", 0);
-        Visitor second = enter(table, "10.0.0.1", 0);
+        ClientAddressState first = enter(table, "10.0.0.1", 0);
+        ClientAddressState second = enter(table, "10.0.0.1", 0);
         assertThat(second).isSameAs(first);
         table.leave(first, 1);
         assertThat(table.size()).isOne();
         table.leave(second, 1);
         assertThat(table.size()).isZero();
-        assertThat(first.enter(9)).as("nobody enters what is forgotten").isEqualTo(Visitor.Entry.RETIRED);
+        assertThat(first.enter(9)).as("nobody enters what is forgotten").isEqualTo(ClientAddressState.Entry.RETIRED);
     }
 
     @Test
     void howLatelyItCameIsRemembered() {
         AddressTable table = new AddressTable();
         Pace pace = new Pace(100, 2);
-        Visitor visitor = enter(table, "10.0.0.1", 0);
-        assertThat(visitor.keeps(pace, 0)).isTrue();
-        assertThat(visitor.keeps(pace, 0)).isTrue();
-        assertThat(visitor.keeps(pace, 0)).isFalse();
+        ClientAddressState visitor = enter(table, "10.0.0.1", 0);
+        assertThat(visitor.tryAcquire(pace, 0)).isTrue();
+        assertThat(visitor.tryAcquire(pace, 0)).isTrue();
+        assertThat(visitor.tryAcquire(pace, 0)).isFalse();
         table.leave(visitor, 10);
         assertThat(enter(table, "10.0.0.1", 20))
                 .as("coming again does not help")
@@ -81,7 +81,7 @@ final class AddressTableTest {
     @Test
     void thereIsAnEndToWhatIsRemembered() {
         AddressTable table = new AddressTable(2);
-        Visitor first = enter(table, "10.0.0.1", 0);
+        ClientAddressState first = enter(table, "10.0.0.1", 0);
         enter(table, "10.0.0.2", 0);
         assertThat(table.of(address("10.0.0.3"), 0)).isNull();
         assertThat(table.of(address("10.0.0.2"), 0)).as("who is known stays so").isNotNull();
@@ -99,14 +99,14 @@ final class AddressTableTest {
         AtomicInteger entered = new AtomicInteger();
         Runnable loop = () -> {
             for (int i = 0; i < 20_000; i++) {
-                Visitor visitor = Objects.requireNonNull(table.of(address("10.0.0.1"), 0));
-                Visitor.Entry entry = visitor.enter(most);
-                if (entry == Visitor.Entry.IN) {
+                ClientAddressState visitor = Objects.requireNonNull(table.of(address("10.0.0.1"), 0));
+                ClientAddressState.Entry entry = visitor.enter(most);
+                if (entry == ClientAddressState.Entry.IN) {
                     highest.accumulateAndGet(open.incrementAndGet(), Math::max);
                     entered.incrementAndGet();
                     open.decrementAndGet();
                     table.leave(visitor, 0);
-                } else if (entry == Visitor.Entry.RETIRED) {
+                } else if (entry == ClientAddressState.Entry.RETIRED) {
                     table.remove(visitor);
                 }
             }
