@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.body.FrameScanner;
+import io.weir.node.dataplane.body.WebSocketFrameScanner;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.Recorder;
 
@@ -34,7 +34,7 @@ final class Tunnel {
     private boolean over;
 
     private static final class Way {
-        final FrameScanner frames = new FrameScanner();
+        final WebSocketFrameScanner frames = new WebSocketFrameScanner();
         /** The gateway has sent Close; further data is dropped. */
         boolean cut;
         /** Close is due right after the bytes just forwarded. */
@@ -120,7 +120,7 @@ final class Tunnel {
 
     /** Scans all the bytes and returns how many to forward. */
     private int pass(Way way, ByteBuf in, int start, int end) {
-        FrameScanner frames = way.frames;
+        WebSocketFrameScanner frames = way.frames;
         if (!leaving || way.cut || frames.closed()) {
             frames.follow(in, start, end);
             return way.cut ? 0 : end - start;

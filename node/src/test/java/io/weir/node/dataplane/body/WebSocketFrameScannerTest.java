@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Frames are followed from boundary to boundary, however their bytes are cut. */
-final class FrameScannerTest {
+final class WebSocketFrameScannerTest {
     private static final int[] LENGTHS = {0, 1, 2, 125, 126, 127, 128, 300, 65_535, 65_536, 70_000};
 
     /** @param boundaries where a frame begins, and the end */
@@ -43,7 +43,7 @@ final class FrameScannerTest {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             Stream stream = Stream.random(random);
-            FrameScanner scanner = new FrameScanner();
+            WebSocketFrameScanner scanner = new WebSocketFrameScanner();
             int at = 0;
             while (at < stream.length()) {
                 int next = Math.min(stream.length(), at + 1 + random.nextInt(random.nextBoolean() ? 3 : 20_000));
@@ -63,7 +63,7 @@ final class FrameScannerTest {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             Stream stream = Stream.random(random);
-            FrameScanner scanner = new FrameScanner();
+            WebSocketFrameScanner scanner = new WebSocketFrameScanner();
             int from = random.nextInt(stream.length());
             scanner.follow(stream.wire, 0, from);
             int expected = stream.boundaries.ceiling(from);
@@ -83,7 +83,7 @@ final class FrameScannerTest {
     })
     void aCloseFrameIsSeenWhenItIsComplete(String hex, String why) {
         byte[] frame = java.util.HexFormat.of().parseHex(hex);
-        FrameScanner scanner = new FrameScanner();
+        WebSocketFrameScanner scanner = new WebSocketFrameScanner();
         ByteBuf wire = Unpooled.wrappedBuffer(frame);
         scanner.follow(wire, 0, frame.length - 1);
         assertThat(scanner.closed()).as(why).isFalse();
@@ -95,7 +95,7 @@ final class FrameScannerTest {
     void aLengthThatNobodyMayHaveIsTheEndOfFollowing() {
         ByteBuf wire = Unpooled.wrappedBuffer(
                 new byte[] {(byte) 0x82, 127, (byte) 0x80, 0, 0, 0, 0, 0, 0, 0, (byte) 0x81, 0, (byte) 0x81, 0});
-        FrameScanner scanner = new FrameScanner();
+        WebSocketFrameScanner scanner = new WebSocketFrameScanner();
         scanner.follow(wire, 0, wire.readableBytes());
         assertThat(scanner.lost()).isTrue();
         assertThat(scanner.atBoundary()).isFalse();
@@ -109,7 +109,7 @@ final class FrameScannerTest {
         for (int seed = 0; seed < 2_000; seed++) {
             byte[] bytes = new byte[200];
             new Random(seed).nextBytes(bytes);
-            FrameScanner scanner = new FrameScanner();
+            WebSocketFrameScanner scanner = new WebSocketFrameScanner();
             ByteBuf wire = Unpooled.wrappedBuffer(bytes);
             scanner.follow(wire, 0, 50);
             int boundary = scanner.followToBoundary(wire, 50, 120);

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
  * Tracks frame boundaries in one direction of a WebSocket (RFC 6455 §5.2), so that the gateway can insert a frame.
  * Reads only frame headers and accepts any frame whose end can be determined. Single-threaded.
  */
-public final class FrameScanner {
+public final class WebSocketFrameScanner {
     private static final int CLOSE = 8;
     private static final int MIN_HEAD_LENGTH = 2;
     private static final int MASK = 4;
