@@ -111,9 +111,9 @@ public final class BodyReader {
     }
 
     /** Whether the chunks are malformed or the frames do not match the declared length. */
-    public boolean bad() {
+    public boolean isMalformed() {
         return switch (framing) {
-            case CHUNKED -> chunks.bad();
+            case CHUNKED -> chunks.isMalformed();
             case FRAMES -> announced >= 0 && (data > announced || left == 0 && data < announced);
             case NONE, LENGTH, CLOSE -> false;
         };

@@ -73,7 +73,7 @@ final class ChunkScanner {
         return part == Part.END;
     }
 
-    boolean bad() {
+    boolean isMalformed() {
         return part == Part.BAD;
     }
 

@@ -528,7 +528,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     /** Discards the rest of the request after the response has been sent. */
     private void drain(ByteBuf in) {
         body.read(in, null);
-        if (body.bad()) {
+        if (body.isMalformed()) {
             enter(Phase.DONE);
             client().endUnread();
             recycle();

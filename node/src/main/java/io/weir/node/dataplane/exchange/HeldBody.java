@@ -365,7 +365,7 @@ final class HeldBody implements RequestBody {
             int start = in.readerIndex();
             reader.read(in, plain);
             int length = in.readerIndex() - start;
-            if (reader.bad()) {
+            if (reader.isMalformed()) {
                 return Progress.MALFORMED;
             }
             boolean padded = all.readableBytes() + (long) length > 3L * mostBytes + FRAMING;

@@ -127,8 +127,8 @@ final class Upload implements TranslatedBody.Taker {
         ByteBuf plain = inChunks ? Unpooled.buffer(in.readableBytes()) : null;
         int start = in.readerIndex();
         body.read(in, plain);
-        if (body.bad() || body.data() > exchange.held.maxBytes()) {
-            forwarding.rejectBody(body.bad() ? Problems.BAD_BODY : Problems.BODY_TOO_LARGE);
+        if (body.isMalformed() || body.data() > exchange.held.maxBytes()) {
+            forwarding.rejectBody(body.isMalformed() ? Problems.BAD_BODY : Problems.BODY_TOO_LARGE);
             return;
         }
         int length = in.readerIndex() - start;

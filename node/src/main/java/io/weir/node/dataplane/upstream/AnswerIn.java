@@ -186,7 +186,7 @@ final class AnswerIn {
     /** Advances over the body and releases the connection at its end. Returns false if malformed. */
     private boolean readBody(ByteBuf in) {
         body.read(in, null);
-        if (body.bad()) {
+        if (body.isMalformed()) {
             fail();
             return false;
         }

@@ -239,7 +239,7 @@ final class SharedStream implements UpstreamStream {
                 body.endsAfter(0, Chunks.NO_TRAILERS);
             }
         }
-        if (!bodiless && body.bad()) {
+        if (!bodiless && body.isMalformed()) {
             malformed();
             return;
         }
@@ -254,7 +254,7 @@ final class SharedStream implements UpstreamStream {
         if (lines != null && !bodiless) {
             body.endsAfter(0, lines);
         }
-        if (lines == null || !bodiless && body.bad()) {
+        if (lines == null || !bodiless && body.isMalformed()) {
             malformed();
         } else if (bodiless || lines.length == 0) {
             whose.onBody(Unpooled.EMPTY_BUFFER, 0, 0, true);
@@ -314,7 +314,7 @@ final class SharedStream implements UpstreamStream {
             body.endsAfter(length, Chunks.NO_TRAILERS);
         }
         body.read(data, null);
-        return !body.bad();
+        return !body.isMalformed();
     }
 
     /** The response is complete, so the rest of the request is not needed (RFC 9113 §8.1). */

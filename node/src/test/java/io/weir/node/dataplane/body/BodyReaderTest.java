@@ -62,7 +62,7 @@ final class BodyReaderTest {
                 ByteBuf rest = bytes(chunks.wire.substring(cut) + "next");
                 reader.read(rest, plain);
                 String where = "seed " + seed + ", cut at " + cut;
-                assertThat(reader.bad()).as(where).isFalse();
+                assertThat(reader.isMalformed()).as(where).isFalse();
                 assertThat(reader.ended()).as(where).isTrue();
                 assertThat(rest.toString(StandardCharsets.ISO_8859_1)).as(where).isEqualTo("next");
                 assertThat(plain.toString(StandardCharsets.ISO_8859_1))
@@ -82,7 +82,7 @@ final class BodyReaderTest {
             BodyReader reader = chunked();
             ByteBuf in = bytes(wire.toString());
             reader.read(in, null);
-            assertThat(reader.ended() || reader.bad() || !in.isReadable())
+            assertThat(reader.ended() || reader.isMalformed() || !in.isReadable())
                     .as("seed %d", seed)
                     .isTrue();
         }
@@ -112,7 +112,7 @@ final class BodyReaderTest {
     void whatIsNoChunkIsBad(String wire) {
         BodyReader reader = chunked();
         reader.read(bytes(wire), null);
-        assertThat(reader.bad()).isTrue();
+        assertThat(reader.isMalformed()).isTrue();
         assertThat(reader.ended()).isFalse();
     }
 
@@ -120,13 +120,13 @@ final class BodyReaderTest {
     void extensionsAndTrailersAreBounded() {
         BodyReader extended = chunked();
         extended.read(bytes("5;" + "x".repeat(300)), null);
-        assertThat(extended.bad()).isTrue();
+        assertThat(extended.isMalformed()).isTrue();
         BodyReader padded = chunked();
         padded.read(bytes("5" + " ".repeat(300)), null);
-        assertThat(padded.bad()).isTrue();
+        assertThat(padded.isMalformed()).isTrue();
         BodyReader trailing = chunked();
         trailing.read(bytes("0\r\n" + "A: bbbbbbb\r\n".repeat(1000)), null);
-        assertThat(trailing.bad()).isTrue();
+        assertThat(trailing.isMalformed()).isTrue();
     }
 
     @Test
