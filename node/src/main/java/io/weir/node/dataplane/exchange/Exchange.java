@@ -632,7 +632,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     public void onClientGone() {
         Phase at = phase;
         if ((at == Phase.FORWARD || at == Phase.RESPOND) && isOfUse() && body.ended()) {
-            client = new AbsentClient(this, client());
+            client = new DiscardingClientStream(this, client());
             forwarding.onClientWritable();
             return;
         }
@@ -653,13 +653,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Whether neither a client nor an observer needs the rest of the response. */
     boolean isForNobody() {
-        return client() instanceof AbsentClient && !isOfUse();
+        return client() instanceof DiscardingClientStream && !isOfUse();
     }
 
     @Override
     public void repeat(Function<FilterContext, Filter.Outcome> instead) {
-        Exchange again = traffic.begin(new AbsentClient(client()));
-        ((AbsentClient) again.client()).serve(again);
+        Exchange again = traffic.begin(new DiscardingClientStream(client()));
+        ((DiscardingClientStream) again.client()).serve(again);
         again.beginAgain(this, instead);
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A client stream that discards everything. Used when there is no client, or it has disconnected, but others still need
  * the response. Confined to its loop.
  */
-final class AbsentClient extends Timed implements ClientStream {
+final class DiscardingClientStream extends Timed implements ClientStream {
     private final ListenerGate.Terms terms;
     private final Peer peer;
     private final ByteBufAllocator allocator;
@@ -25,7 +25,7 @@ final class AbsentClient extends Timed implements ClientStream {
     private @Nullable Exchange exchange;
 
     /** @param like supplies the listener, address and allocator */
-    AbsentClient(ClientStream like) {
+    DiscardingClientStream(ClientStream like) {
         terms = like.terms();
         peer = like.peer();
         allocator = like.allocator();
@@ -34,7 +34,7 @@ final class AbsentClient extends Timed implements ClientStream {
     }
 
     /** Replaces a disconnected client. */
-    AbsentClient(Exchange exchange, ClientStream gone) {
+    DiscardingClientStream(Exchange exchange, ClientStream gone) {
         this(gone);
         this.exchange = exchange;
     }
