@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.Acceptance.ForwardedChain;
 import io.weir.node.dataplane.exchange.AnswerWriter.Reasons;
 import io.weir.node.dataplane.exchange.LoopTraffic.ChallengeAnswers;
 import io.weir.node.dataplane.exchange.Problems.ProblemBody;
+import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestWriter.RepeatedHead;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
@@ -235,7 +235,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         decided = true;
         snapshot = loop.snapshots().current();
         requestId.take(request, loop);
-        Acceptance.identifyClient(request, client().peer(), terms);
+        RequestChecks.identifyClient(request, client().peer(), terms);
         HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
         keeps = request.keepsConnection();
@@ -283,17 +283,17 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         tellClientCertificate();
         HeaderTable fields = request.headers();
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
-        problem = problem == null ? Acceptance.problem(request, terms, client().tls()) : problem;
+        problem = problem == null ? RequestChecks.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
         expectsContinue = expects && !Problems.BAD_EXPECTATION.equals(problem);
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
         if (plan == null) {
-            answerProblem(problem == null ? Acceptance.noRoute(match, this) : problem);
+            answerProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
             return;
         }
         record.route = plan;
         sheet = traffic.sheet(plan);
-        Problem handshake = fields.upgrade() < 0 ? null : Acceptance.shakeHands(this, plan);
+        Problem handshake = fields.upgrade() < 0 ? null : RequestChecks.shakeHands(this, plan);
         if (handshake == null) {
             runFilters();
         } else {

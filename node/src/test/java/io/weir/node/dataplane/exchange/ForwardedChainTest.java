@@ -2,8 +2,8 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.exchange.Acceptance.ForwardedChain;
 import io.weir.node.dataplane.exchange.ListenerGate.Trust;
+import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;
 import java.net.InetAddress;

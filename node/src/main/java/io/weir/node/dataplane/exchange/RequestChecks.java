@@ -16,10 +16,10 @@ import io.weir.protocol.http.value.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Identifies the client and checks that a request is acceptable, before any filter runs. */
-final class Acceptance {
+final class RequestChecks {
     private static final byte[] EXPECTED = Octets.ascii("100-continue");
 
-    private Acceptance() {}
+    private RequestChecks() {}
 
     static void identifyClient(ParsedRequest request, Peer peer, ListenerGate.Terms terms) {
         request.from(peer.address(), terms.name());
