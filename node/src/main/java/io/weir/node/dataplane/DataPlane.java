@@ -88,7 +88,7 @@ public final class DataPlane implements Observations, Probes {
     private static void clearPreparedRoutes(LoopTraffic traffic) {
         EventLoop events = traffic.loop().events();
         if (!events.isShuttingDown()) {
-            events.execute(traffic::forgetSheets);
+            events.execute(traffic::clearPreparedRoutes);
         }
     }
 

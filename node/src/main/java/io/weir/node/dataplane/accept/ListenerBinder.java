@@ -153,7 +153,7 @@ final class ListenerBinder {
         }
 
         private void addHandlers(Channel channel, LoopTraffic one) {
-            boolean proxied = gate.terms().proxied();
+            boolean proxied = gate.settings().proxied();
             if (proxied) {
                 channel.pipeline().addLast(new ProxyHeaderHandler(one.loop(), gate, limits));
             }
@@ -170,7 +170,7 @@ final class ListenerBinder {
         }
 
         private ChannelHandler handler(LoopTraffic one, @Nullable TlsConnection tls, boolean proxied) {
-            return gate.terms().tcp()
+            return gate.settings().tcp()
                     ? new TcpConnection(one, gate, tls, proxied).handler()
                     : new ClientConnection(one, gate, tls);
         }
@@ -207,7 +207,7 @@ final class ListenerBinder {
 
         /** Null if admitted. */
         private @Nullable ConnectionRefusal refusal(Channel connection, InetAddress peer) {
-            boolean stranger = gate.terms().proxied() && !gate.trusts(peer);
+            boolean stranger = gate.settings().proxied() && !gate.trusts(peer);
             return stranger ? ConnectionRefusal.PROXY_PROTOCOL : limits.admit(connection, peer);
         }
 

@@ -104,7 +104,7 @@ public final class ListenerSet {
             if (kept == null) {
                 opening.add(bound);
             }
-            bound.gate().follow(listener, fronts.get(listener.name()));
+            bound.gate().update(listener, fronts.get(listener.name()));
             next.put(Key.of(listener), bound);
             addresses.put(listener.name(), bound.local());
         }

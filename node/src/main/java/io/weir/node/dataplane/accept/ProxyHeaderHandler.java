@@ -47,7 +47,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext own) {
         context = own;
-        loop.timer().set(clock, System.nanoTime() + gate.terms().headNanos());
+        loop.timer().set(clock, System.nanoTime() + gate.settings().headNanos());
         own.fireChannelActive();
     }
 
@@ -80,12 +80,12 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
                 refuse(own, refusal);
                 return;
             }
-            peer.takes(own.channel());
+            peer.attachTo(own.channel());
         }
         done = true;
         ByteBuf rest = held;
         held = null;
-        own.fireUserEventTriggered(AnnouncedPeer.Told.TOLD);
+        own.fireUserEventTriggered(AnnouncedPeer.HeaderRead.TOLD);
         if (rest != null && rest.isReadable()) {
             own.fireChannelRead(rest);
             own.fireChannelReadComplete();

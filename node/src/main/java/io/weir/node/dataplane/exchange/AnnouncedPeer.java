@@ -16,12 +16,12 @@ public record AnnouncedPeer(InetSocketAddress client, InetSocketAddress server) 
     private static final AttributeKey<AnnouncedPeer> KEY = AttributeKey.valueOf(AnnouncedPeer.class, "of");
 
     /** The pipeline event fired once the header has been read, with or without addresses. */
-    public enum Told {
+    public enum HeaderRead {
         TOLD
     }
 
     /** Attaches these addresses to the channel. */
-    public void takes(Channel channel) {
+    public void attachTo(Channel channel) {
         channel.attr(KEY).set(this);
     }
 

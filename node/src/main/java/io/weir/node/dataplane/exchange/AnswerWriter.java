@@ -73,7 +73,7 @@ public final class AnswerWriter {
         if (chunked) {
             out.add(CHUNKED);
         }
-        if (!exchange.isOwnTraffic() && (sheet == null || sheet.tellsVia)) {
+        if (!exchange.isOwnTraffic() && (sheet == null || sheet.addsVia)) {
             out.add(VIA);
         }
         if (sheet != null) {
@@ -108,13 +108,13 @@ public final class AnswerWriter {
         if (head.reasonEnd() > head.reasonStart()) {
             out.add(head.buffer(), head.reasonStart(), head.reasonEnd());
         } else {
-            out.add(Reasons.of(head.status()));
+            out.add(ReasonPhrases.of(head.status()));
         }
         out.line();
     }
 
     /** Writes a local response head. {@code length} is the body length, even if it is not sent (HEAD). */
-    static void writeOwn(
+    static void writeLocal(
             HeadBytes out,
             int status,
             String contentType,
@@ -122,7 +122,12 @@ public final class AnswerWriter {
             @Nullable RouteSheet sheet,
             Exchange exchange,
             Loop loop) {
-        out.clear().add(VERSION).number(status).add(' ').add(Reasons.of(status)).line();
+        out.clear()
+                .add(VERSION)
+                .number(status)
+                .add(' ')
+                .add(ReasonPhrases.of(status))
+                .line();
         out.add(loop.dateLine().line());
         if (length > 0) {
             out.add(CONTENT_TYPE).add(contentType).line();
@@ -179,8 +184,8 @@ public final class AnswerWriter {
     }
 
     /** Reason phrases for local responses. */
-    static final class Reasons {
-        private Reasons() {}
+    static final class ReasonPhrases {
+        private ReasonPhrases() {}
 
         static String of(int status) {
             return switch (status) {

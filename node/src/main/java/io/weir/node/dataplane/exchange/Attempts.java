@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream.Retry;
-import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamLane;
+import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamState;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.decide.retry.Retries;
@@ -22,11 +22,11 @@ final class Attempts {
 
     private final Exchange exchange;
     private final Loop loop;
-    private @Nullable UpstreamLane lane;
+    private @Nullable UpstreamState upstreamState;
     private @Nullable EndpointPlan next;
     private @Nullable Failure lastFailure;
     private long excluded;
-    private long toldNanos;
+    private long pushbackNanos;
     private int failures;
     private boolean onBudget;
     private boolean sent;
@@ -38,24 +38,24 @@ final class Attempts {
     }
 
     void clear() {
-        lane = null;
+        upstreamState = null;
         next = null;
         lastFailure = null;
         excluded = 0;
-        toldNanos = 0;
+        pushbackNanos = 0;
         failures = 0;
         onBudget = false;
         sent = false;
         reused = false;
     }
 
-    void begin(UpstreamLane entered) {
-        lane = entered;
+    void begin(UpstreamState entered) {
+        upstreamState = entered;
         entered.active++;
     }
 
-    UpstreamLane lane() {
-        UpstreamLane known = lane;
+    UpstreamState upstreamState() {
+        UpstreamState known = upstreamState;
         if (known == null) {
             throw new IllegalStateException("the exchange is not forwarded");
         }
@@ -69,7 +69,7 @@ final class Attempts {
         next = null;
         sent = false;
         reused = false;
-        return known == null ? pick(lane().plan) : known;
+        return known == null ? pick(upstreamState().plan) : known;
     }
 
     /**
@@ -101,7 +101,7 @@ final class Attempts {
     }
 
     /** Whether to retry after this failure. */
-    boolean repeats(Failure failure, boolean replayable) {
+    boolean shouldRetry(Failure failure, boolean replayable) {
         Retry.Condition condition = condition(failure);
         boolean wanted = retries()
                 .afterFailure(condition, exchange.changes.retriedMethod(), failures, sent, replayable, false)
@@ -120,16 +120,16 @@ final class Attempts {
     }
 
     /** Whether to retry instead of forwarding this response. */
-    boolean repeats(ParsedResponse head, EndpointPlan endpoint, boolean replayable) {
+    boolean shouldRetry(ParsedResponse head, EndpointPlan endpoint, boolean replayable) {
         int status = head.status();
-        GrpcCode code = exchange.call.told();
+        GrpcCode code = exchange.call.reportedCode();
         boolean wanted;
         if (retries().isRetried(status)) {
             wanted = retries()
                     .afterStatus(status, exchange.changes.retriedMethod(), failures + 1, replayable)
                     .isRetry();
         } else if (code != null && retries().isRetried(code)) {
-            wanted = mayComeAgain(head)
+            wanted = pushbackAllowsRetry(head)
                     && retries().afterCode(code, failures + 1, replayable).isRetry();
         } else {
             return false;
@@ -139,19 +139,19 @@ final class Attempts {
     }
 
     /** Honours gRPC retry pushback, which may delay or forbid a retry. The delay may not exceed the response timeout. */
-    private boolean mayComeAgain(ParsedResponse head) {
+    private boolean pushbackAllowsRetry(ParsedResponse head) {
         long millis = GrpcCall.pushbackMillis(head);
-        toldNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
-        return millis >= 0 && toldNanos <= lane().responseNanos;
+        pushbackNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
+        return millis >= 0 && pushbackNanos <= upstreamState().responseNanos;
     }
 
     private Retries retries() {
-        return lane().retries;
+        return upstreamState().retries;
     }
 
     /** Without another endpoint a retry is pointless, and the upstream's response is better than none. */
     private boolean findsAnother() {
-        next = pick(lane().plan);
+        next = pick(upstreamState().plan);
         return next != null;
     }
 
@@ -166,23 +166,23 @@ final class Attempts {
     }
 
     private boolean takesBudget() {
-        UpstreamLane entered = lane();
-        giveBudgetBack();
+        UpstreamState entered = upstreamState();
+        releaseBudget();
         onBudget = entered.budget.acquire(entered.plan.model().retry().budgetPercent(), entered.active);
         return onBudget;
     }
 
-    private void giveBudgetBack() {
+    private void releaseBudget() {
         if (onBudget) {
             onBudget = false;
-            lane().budget.release();
+            upstreamState().budget.release();
         }
     }
 
     /** The retry delay: none the first time, then growing backoff with jitter. */
     long delayNanos() {
-        long told = toldNanos;
-        toldNanos = 0;
+        long told = pushbackNanos;
+        pushbackNanos = 0;
         return told > 0 ? told : exchange.record.retries == 1 ? 0 : backoff();
     }
 
@@ -193,7 +193,7 @@ final class Attempts {
 
     @SuppressWarnings("ReferenceEquality") // one object for each endpoint of a revision
     private long bit(EndpointPlan endpoint) {
-        EndpointPlan[] all = lane().plan.endpoints();
+        EndpointPlan[] all = upstreamState().plan.endpoints();
         int index = 0;
         while (all[index] != endpoint) {
             index++;
@@ -203,9 +203,9 @@ final class Attempts {
 
     /** Releases this exchange from the upstream. */
     void end() {
-        giveBudgetBack();
-        UpstreamLane entered = lane;
-        lane = null;
+        releaseBudget();
+        UpstreamState entered = upstreamState;
+        upstreamState = null;
         if (entered != null) {
             entered.active--;
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * keep the framing of their source. Confined to the exchange's loop.
  */
 public interface ClientStream {
-    ListenerGate.Terms terms();
+    ListenerGate.Settings settings();
 
     Peer peer();
 
@@ -58,7 +58,7 @@ public interface ClientStream {
     void sendInterim(ParsedResponse head);
 
     /** Sends a complete local response with body {@code content[0, length)}. */
-    void sendOwn(HeadBytes head, byte[] content, int length);
+    void sendLocal(HeadBytes head, byte[] content, int length);
 
     /** Sends an upstream head and the first body bytes, {@code in[start, start + length)}. */
     void sendHead(ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended);

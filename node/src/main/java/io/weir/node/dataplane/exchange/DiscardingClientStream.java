@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the response. Confined to its loop.
  */
 final class DiscardingClientStream extends Timed implements ClientStream {
-    private final ListenerGate.Terms terms;
+    private final ListenerGate.Settings settings;
     private final Peer peer;
     private final ByteBufAllocator allocator;
     private final byte[] viaLine;
@@ -26,7 +26,7 @@ final class DiscardingClientStream extends Timed implements ClientStream {
 
     /** @param like supplies the listener, address and allocator */
     DiscardingClientStream(ClientStream like) {
-        terms = like.terms();
+        settings = like.settings();
         peer = like.peer();
         allocator = like.allocator();
         viaLine = like.viaLine();
@@ -88,8 +88,8 @@ final class DiscardingClientStream extends Timed implements ClientStream {
     }
 
     @Override
-    public ListenerGate.Terms terms() {
-        return terms;
+    public ListenerGate.Settings settings() {
+        return settings;
     }
 
     @Override
@@ -137,7 +137,7 @@ final class DiscardingClientStream extends Timed implements ClientStream {
     public void sendInterim(ParsedResponse head) {}
 
     @Override
-    public void sendOwn(HeadBytes head, byte[] content, int length) {}
+    public void sendLocal(HeadBytes head, byte[] content, int length) {}
 
     @Override
     public void sendHead(

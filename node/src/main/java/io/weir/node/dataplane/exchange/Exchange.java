@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.AnswerWriter.Reasons;
-import io.weir.node.dataplane.exchange.LoopTraffic.ChallengeAnswers;
+import io.weir.node.dataplane.exchange.AnswerWriter.ReasonPhrases;
+import io.weir.node.dataplane.exchange.LoopTraffic.AcmeChallengeResponder;
 import io.weir.node.dataplane.exchange.Problems.ProblemBody;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestWriter.RepeatedHead;
@@ -107,7 +107,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private @Nullable String stuckTo;
     private int nextFilter;
     private boolean expectsContinue;
-    private boolean keeps;
+    private boolean keepAlive;
     private boolean decided;
     private boolean awaited;
     private boolean background;
@@ -140,7 +140,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         tunnelLifetimeNanos = 0;
         background = false;
         expectsContinue = false;
-        keeps = false;
+        keepAlive = false;
         decided = false;
         awaited = false;
         nextFilter = 0;
@@ -183,7 +183,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     private void readHead(ByteBuf in) {
-        ListenerGate.Terms terms = client().terms();
+        ListenerGate.Settings terms = client().settings();
         while (in.isReadable()) {
             int count = Math.min(in.readableBytes(), HEAD_PART);
             parser.reserve(count);
@@ -191,7 +191,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             parser.added(count);
             RequestParser.Progress progress = parser.parse(terms.headBytes(), terms.fields());
             if (progress == RequestParser.Progress.BAD) {
-                refuse(parser.fault().problem());
+                reject(parser.fault().problem());
                 return;
             }
             if (progress == RequestParser.Progress.DONE) {
@@ -203,15 +203,15 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** Rejects a malformed or unacceptable request and closes the connection. */
-    public void refuse(Problem problem) {
+    public void reject(Problem problem) {
         record.startNanos = System.nanoTime();
         requestId.make(loop);
-        request.from(client().peer().address(), client().terms().name());
-        keeps = false;
-        answerProblem(problem);
+        request.from(client().peer().address(), client().settings().name());
+        keepAlive = false;
+        respondWithProblem(problem);
     }
 
-    private void decideSafely(ListenerGate.Terms terms) {
+    private void decideSafely(ListenerGate.Settings terms) {
         try {
             decide(terms);
         } catch (RuntimeException e) {
@@ -222,14 +222,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private void failed(RuntimeException e) {
         LOG.error("a request failed with an unexpected error", e);
         if (phase == Phase.DECIDE || phase == Phase.AWAIT) {
-            answerProblem(Problems.INTERNAL);
+            respondWithProblem(Problems.INTERNAL);
         } else {
             response.endWatch();
             client().abort();
         }
     }
 
-    private void decide(ListenerGate.Terms terms) {
+    private void decide(ListenerGate.Settings terms) {
         enter(Phase.DECIDE);
         record.startNanos = System.nanoTime();
         decided = true;
@@ -238,7 +238,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         RequestChecks.identifyClient(request, client().peer(), terms);
         HeaderTable fields = request.headers();
         client().beginBody(body, fields, changes.refusedTrailers);
-        keeps = request.keepsConnection();
+        keepAlive = request.keepsConnection();
         if (loop.snapshots().freshness().isStale(record.startNanos)) {
             awaitSnapshot(terms);
         } else {
@@ -247,16 +247,16 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** Waits for resynchronization after a pause, during which the configuration may have changed. */
-    private void awaitSnapshot(ListenerGate.Terms terms) {
+    private void awaitSnapshot(ListenerGate.Settings terms) {
         enter(Phase.AWAIT);
         awaited = true;
         client().setDeadline(record.startNanos + AWAIT_NANOS);
         loop.snapshots()
                 .freshness()
-                .await(record.startNanos, loop.events(), current -> goOn(() -> onSnapshot(terms, current)));
+                .await(record.startNanos, loop.events(), current -> continueWith(() -> onSnapshot(terms, current)));
     }
 
-    private void onSnapshot(ListenerGate.Terms terms, boolean current) {
+    private void onSnapshot(ListenerGate.Settings terms, boolean current) {
         if (phase != Phase.AWAIT) {
             return;
         }
@@ -266,18 +266,18 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             snapshot = loop.snapshots().current();
             decideBySnapshot(terms);
         } else {
-            answerProblem(Problems.OUT_OF_DATE);
+            respondWithProblem(Problems.OUT_OF_DATE);
         }
     }
 
-    private void decideBySnapshot(ListenerGate.Terms terms) {
-        if (terms.own() != null) {
-            serveOwn(terms.own());
+    private void decideBySnapshot(ListenerGate.Settings terms) {
+        if (terms.internalRoute() != null) {
+            serveInternal(terms.internalRoute());
             return;
         }
-        byte[] proof = traffic.challenges().to(request);
+        byte[] proof = traffic.challenges().responseTo(request);
         if (proof != null) {
-            reply(200, ChallengeAnswers.CONTENT_TYPE, proof);
+            reply(200, AcmeChallengeResponder.CONTENT_TYPE, proof);
             return;
         }
         tellClientCertificate();
@@ -288,24 +288,24 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         expectsContinue = expects && !Problems.BAD_EXPECTATION.equals(problem);
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
         if (plan == null) {
-            answerProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
+            respondWithProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
             return;
         }
         record.route = plan;
-        sheet = traffic.sheet(plan);
-        Problem handshake = fields.upgrade() < 0 ? null : RequestChecks.shakeHands(this, plan);
+        sheet = traffic.preparedRoute(plan);
+        Problem handshake = fields.upgrade() < 0 ? null : RequestChecks.checkUpgrade(this, plan);
         if (handshake == null) {
             runFilters();
         } else {
-            answerProblem(handshake);
+            respondWithProblem(handshake);
         }
     }
 
     /** Serves an internal request, which is not client traffic and is never forwarded. */
-    private void serveOwn(RoutePlan own) {
+    private void serveInternal(RoutePlan own) {
         background = true;
         record.route = own;
-        request.from(client().peer().address(), client().terms().name());
+        request.from(client().peer().address(), client().settings().name());
         runFilters();
     }
 
@@ -329,7 +329,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Override
     public boolean isSecure() {
         Peer peer = client().peer();
-        return peer.secure() || peer.trusted() && ForwardedChain.saysHttps(request);
+        return peer.secure() || peer.trusted() && ForwardedChain.isHttps(request);
     }
 
     private void runFilters() {
@@ -340,7 +340,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
                     ? filters[nextFilter++].onRequest(this)
                     : held.collect(Integer.MAX_VALUE, () -> resume(Filter.Outcome.CONTINUE));
             if (outcome == Filter.Outcome.ANSWERED) {
-                answerDenied();
+                respondDenied();
                 return;
             }
             if (outcome == Filter.Outcome.WAIT) {
@@ -356,7 +356,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     /** Sets the timeout for the pending body or filter. */
     void awaitOthersOrBody() {
         if (held.isAwaited()) {
-            client().setDeadline(System.nanoTime() + client().terms().bodyNanos());
+            client().setDeadline(System.nanoTime() + client().settings().bodyNanos());
             sendContinue();
             client().resume();
         } else {
@@ -364,7 +364,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    void goOn(Runnable then) {
+    void continueWith(Runnable then) {
         try {
             then.run();
         } catch (RuntimeException e) {
@@ -385,7 +385,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         try {
             enter(Phase.DECIDE);
             if (outcome == Filter.Outcome.ANSWERED) {
-                answerDenied();
+                respondDenied();
             } else {
                 runFilters();
             }
@@ -409,14 +409,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    private void answerDenied() {
+    private void respondDenied() {
         if (response.served != null || response.live != null) {
             replyServed();
             return;
         }
-        ResponseChanges.OwnAnswer own = response.ownAnswer;
+        ResponseChanges.LocalResponse own = response.local;
         if (own != null && call.isActive() && own.status() >= 400) {
-            replyToCall(own.status(), Reasons.of(own.status()));
+            replyToCall(own.status(), ReasonPhrases.of(own.status()));
             return;
         }
         if (own != null) {
@@ -425,13 +425,13 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         Problem problem = denied;
-        answerProblem(problem == null ? Problems.INTERNAL : problem);
+        respondWithProblem(problem == null ? Problems.INTERNAL : problem);
     }
 
     private void act() {
         Action action = route().action();
         if (action instanceof Action.Respond fixed && fixed.status() >= 400 && call.isActive()) {
-            replyToCall(fixed.status(), Reasons.of(fixed.status()));
+            replyToCall(fixed.status(), ReasonPhrases.of(fixed.status()));
         } else if (action instanceof Action.Respond fixed) {
             reply(fixed.status(), fixed.contentType(), sheet().fixedBody);
         } else if (action instanceof Action.Redirect redirect) {
@@ -447,7 +447,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** Until when the exchange may continue if its credential expires at {@code end}; Unix milliseconds. */
-    long endOfTenure(long end, long now) {
+    long credentialDeadline(long end, long now) {
         return switch (phase) {
             case TUNNEL -> end;
             case RESPOND -> forwarding.endOfAnswer(end);
@@ -456,15 +456,15 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** Called when the client's credential is no longer valid. */
-    void endTenure() {
+    void onCredentialInvalid() {
         if (phase == Phase.TUNNEL) {
-            forwarding.tunnel().refuse();
+            forwarding.tunnel().closeForPolicy();
         } else if (phase == Phase.RESPOND) {
             forwarding.abandon();
-            cutOff(GrpcCode.UNAUTHENTICATED, "The credential is no longer valid");
+            abortResponse(GrpcCode.UNAUTHENTICATED, "The credential is no longer valid");
         } else if (phase == Phase.CONNECT || phase == Phase.FORWARD) {
             forwarding.abandon();
-            answerProblem(Problems.UNAUTHENTICATED);
+            respondWithProblem(Problems.UNAUTHENTICATED);
         }
     }
 
@@ -473,7 +473,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
                 .replace("{query}", request.text(request.queryStart(), request.queryEnd()));
     }
 
-    void answerProblem(Problem problem) {
+    void respondWithProblem(Problem problem) {
         WatchedAnswer watch = response.watched;
         if (watch != null && problem.status() >= 500 && watch.problem(problem.status(), this)) {
             replyServed();
@@ -489,14 +489,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     private void replyToCall(int wouldBe, String message) {
-        byte[] content = call.answer(this, wouldBe, message);
+        byte[] content = call.localResponse(this, wouldBe, message);
         reply(200, call.contentType(), content);
     }
 
     /** Aborts a response that has started and cannot be completed. */
-    void cutOff(GrpcCode code, String message) {
+    void abortResponse(GrpcCode code, String message) {
         response.endWatch();
-        if (call.isAnswering() && client().isWritable()) {
+        if (call.isResponding() && client().isWritable()) {
             call.end(client(), code, message);
             end(false, !body.ended());
         } else {
@@ -507,21 +507,21 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private void reply(int newStatus, String contentType, byte[] content) {
         boolean unread = decided && !body.ended();
         boolean drained = unread && !expectsContinue && body.left() <= MAX_DRAINED;
-        keeps &= !unread || drained;
+        keepAlive &= !unread || drained;
         record.status = newStatus;
         HeadBytes out = loop.headBytes();
-        AnswerWriter.writeOwn(out, newStatus, contentType, content.length, sheet, this, loop);
+        AnswerWriter.writeLocal(out, newStatus, contentType, content.length, sheet, this, loop);
         boolean bodiless = request.method() == Method.HEAD || newStatus == 204 || newStatus == 304;
         int length = bodiless ? 0 : content.length;
-        client().sendOwn(out, content, length);
+        client().sendLocal(out, content, length);
         record.bytesOut = length;
-        if (drained && keeps) {
+        if (drained && keepAlive) {
             record();
             enter(Phase.DRAIN);
-            client().setDeadline(System.nanoTime() + client().terms().bodyNanos());
+            client().setDeadline(System.nanoTime() + client().settings().bodyNanos());
             client().resume();
         } else {
-            end(keeps, unread || !decided);
+            end(keepAlive, unread || !decided);
         }
     }
 
@@ -595,10 +595,10 @@ public final class Exchange implements CoreContext, FilterContext.Background {
                 if (parser.isUntouched()) {
                     client().abort();
                 } else {
-                    refuse(Problems.HEAD_TIMEOUT);
+                    reject(Problems.HEAD_TIMEOUT);
                 }
             }
-            case AWAIT -> answerProblem(held.isAwaited() ? Problems.HEAD_TIMEOUT : Problems.UNDECIDED);
+            case AWAIT -> respondWithProblem(held.isAwaited() ? Problems.HEAD_TIMEOUT : Problems.UNDECIDED);
             case CONNECT, FORWARD, RESPOND -> {
                 if (serving.isActive()) {
                     client().abort();
@@ -613,7 +613,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     public void onClientWritable() {
         if (serving.isActive()) {
-            serving.goOn();
+            serving.resume();
         } else if (phase == Phase.RESPOND) {
             forwarding.onClientWritable();
         } else if (phase == Phase.TUNNEL) {
@@ -624,14 +624,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     /** Ends unbounded exchanges when the node drains. */
     public void onDrain() {
         if (phase == Phase.TUNNEL) {
-            forwarding.tunnel().leave();
+            forwarding.tunnel().startClose();
         }
     }
 
     /** The client's connection is closed, or it has reset the exchange. */
     public void onClientGone() {
         Phase at = phase;
-        if ((at == Phase.FORWARD || at == Phase.RESPOND) && isOfUse() && body.ended()) {
+        if ((at == Phase.FORWARD || at == Phase.RESPOND) && isNeededByOthers() && body.ended()) {
             client = new DiscardingClientStream(this, client());
             forwarding.onClientWritable();
             return;
@@ -646,14 +646,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** Whether anything besides the client needs the response. */
-    boolean isOfUse() {
+    boolean isNeededByOthers() {
         WatchedAnswer watch = response.watched;
         return watch != null && watch.wantsRest();
     }
 
     /** Whether neither a client nor an observer needs the rest of the response. */
-    boolean isForNobody() {
-        return client() instanceof DiscardingClientStream && !isOfUse();
+    boolean isUnneeded() {
+        return client() instanceof DiscardingClientStream && !isNeededByOthers();
     }
 
     @Override
@@ -685,11 +685,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         RoutePlan plan = read ? snapshot.routing().match(request, match) : null;
         enter(Phase.DECIDE);
         if (plan == null) {
-            answerProblem(Problems.INTERNAL);
+            respondWithProblem(Problems.INTERNAL);
             return;
         }
         record.route = plan;
-        sheet = traffic.sheet(plan);
+        sheet = traffic.preparedRoute(plan);
         identity = first.identity;
         changes.copy(first.changes);
         client().beginBody(body, request.headers(), changes.refusedTrailers);
@@ -704,8 +704,8 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** Decides on connection reuse before the response head is written. */
-    public void settle(boolean bodyDelimited) {
-        keeps &= bodyDelimited && body.ended() && !traffic.draining();
+    public void decideKeepAlive(boolean bodyDelimited) {
+        keepAlive &= bodyDelimited && body.ended() && !traffic.draining();
     }
 
     /** Ends an exchange without a client after its response was aborted. */
@@ -727,15 +727,15 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         return loop.headBytes();
     }
 
-    boolean keeps() {
-        return keeps;
+    boolean keepAlive() {
+        return keepAlive;
     }
 
     AnswerWriter.Persistence persistence() {
         if (phase == Phase.TUNNEL) {
             return AnswerWriter.Persistence.UPGRADE;
         }
-        if (!keeps || traffic.draining()) {
+        if (!keepAlive || traffic.draining()) {
             return AnswerWriter.Persistence.CLOSE;
         }
         return request.http10() ? AnswerWriter.Persistence.KEEP_ALIVE : AnswerWriter.Persistence.USUAL;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.AnswerWriter.EventStream;
 import io.weir.node.dataplane.exchange.AnswerWriter.RelocatedHead;
-import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamLane;
+import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamState;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.AnswerSink;
@@ -74,25 +74,25 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     void start() {
         UpstreamPlan target = exchange.upstream();
-        UpstreamLane entered = traffic.lane(target);
+        UpstreamState entered = traffic.upstreamState(target);
         attempts.begin(entered);
-        exchange.changes.settleFields();
+        exchange.changes.applyRouteEdits();
         endBefore = entered.totalNanos == 0 ? Long.MAX_VALUE : exchange.record.startNanos + entered.totalNanos;
         endBefore = Math.min(endBefore, exchange.call.deadline());
         upload.prepare(target.model().protocol());
         attempt();
     }
 
-    private UpstreamLane lane() {
-        return attempts.lane();
+    private UpstreamState upstreamState() {
+        return attempts.upstreamState();
     }
 
     private void attempt() {
-        UpstreamLane entered = lane();
+        UpstreamState entered = upstreamState();
         EndpointPlan endpoint = attempts.next();
         if (endpoint == null) {
             leave();
-            exchange.answerProblem(Problems.NO_ENDPOINT);
+            exchange.respondWithProblem(Problems.NO_ENDPOINT);
             return;
         }
         exchange.record.endpoint = endpoint;
@@ -169,8 +169,8 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     }
 
     /** Whether to keep reading. A response that others need is buffered for a slow client while memory allows. */
-    boolean takesMore() {
-        return exchange.client().isWritable() || exchange.isOfUse() && BufferRoom.isLeft();
+    boolean canReadMore() {
+        return exchange.client().isWritable() || exchange.isNeededByOthers() && BufferRoom.isLeft();
     }
 
     /** Called when translations have processed all they can. {@code waits}: asynchronous work is pending. */
@@ -178,14 +178,16 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         if (waits) {
             setDeadline(System.nanoTime() + MAX_TRANSLATING_NANOS);
         } else if (exchange.phase() == Phase.RESPOND) {
-            setDeadline(System.nanoTime() + patience(takesMore()));
+            setDeadline(System.nanoTime() + idleTimeout(canReadMore()));
         } else if (upload.isSent()) {
-            setDeadline(System.nanoTime() + lane().idleNanos);
+            setDeadline(System.nanoTime() + upstreamState().idleNanos);
         }
     }
 
-    private long patience(boolean takesMore) {
-        return takesMore ? lane().idleNanos : exchange.client().terms().bodyNanos();
+    private long idleTimeout(boolean takesMore) {
+        return takesMore
+                ? upstreamState().idleNanos
+                : exchange.client().settings().bodyNanos();
     }
 
     private void endTranslation() {
@@ -199,7 +201,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     /** Called when the whole request has been sent. */
     void requestSent() {
         if (exchange.phase() == Phase.FORWARD) {
-            setDeadline(System.nanoTime() + lane().responseNanos);
+            setDeadline(System.nanoTime() + upstreamState().responseNanos);
         }
     }
 
@@ -216,7 +218,8 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     /** Sets the timeout for whichever side stalls the upload. Once the response has started, activity on either counts. */
     void awaitMoreOfBody() {
         boolean forClient = exchange.phase() == Phase.FORWARD && isBackendWritable();
-        setDeadline(System.nanoTime() + (forClient ? exchange.client().terms().bodyNanos() : lane().idleNanos));
+        setDeadline(
+                System.nanoTime() + (forClient ? exchange.client().settings().bodyNanos() : upstreamState().idleNanos));
     }
 
     /** Aborts the upload, so that the upstream cannot mistake a partial body for a complete one. */
@@ -226,16 +229,16 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         if (begun) {
             exchange.client().abort();
         } else {
-            exchange.answerProblem(problem);
+            exchange.respondWithProblem(problem);
         }
     }
 
     @Override
     public void onUpstreamWritable() {
         if (exchange.phase() == Phase.FORWARD && !upload.isSent()) {
-            setDeadline(System.nanoTime() + exchange.client().terms().bodyNanos());
+            setDeadline(System.nanoTime() + exchange.client().settings().bodyNanos());
         }
-        upload.goOn();
+        upload.resume();
     }
 
     @Override
@@ -260,16 +263,16 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
             return;
         }
         if (translated == null) {
-            exchange.call.answered(head);
+            exchange.call.onResponseHead(head);
         }
-        if (attempts.repeats(head, endpoint(), isReplayable())) {
+        if (attempts.shouldRetry(head, endpoint(), isReplayable())) {
             if (!ended) {
                 abandonConnection();
             }
             connection = null;
             endTranslation();
             attemptFailed();
-            again();
+            retry();
             return;
         }
         WatchedAnswer watch = exchange.response.watched;
@@ -360,14 +363,14 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         if (taken != null) {
             taken.endTunnel();
         }
-        letGo();
+        releaseEndpoint();
         exchange.end(false, lingering);
     }
 
     private void closeTunnel() {
         Tunnel known = tunnel;
         if (known != null) {
-            known.isOver();
+            known.detach();
             tunnel = null;
             loop.recorder().tunnelEnded(exchange.route(), System.nanoTime() - exchange.record.upstreamHeadNanos);
         }
@@ -405,19 +408,19 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         UpstreamStream taken = connection;
         if (ended) {
             connection = null;
-            answered();
-        } else if (exchange.isForNobody()) {
+            onResponseComplete();
+        } else if (exchange.isUnneeded()) {
             exchange.client().abort();
         } else if (taken != null) {
-            boolean takesMore = takesMore();
+            boolean takesMore = canReadMore();
             if (translated == null) {
                 taken.setReading(takesMore);
             }
-            setDeadline(System.nanoTime() + patience(takesMore));
+            setDeadline(System.nanoTime() + idleTimeout(takesMore));
         }
     }
 
-    private void answered() {
+    private void onResponseComplete() {
         boolean unavailable = exchange.call.code() == GrpcCode.UNAVAILABLE;
         if (exchange.record.status >= 502 && exchange.record.status <= 504 || unavailable) {
             attemptFailed();
@@ -426,17 +429,17 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
             loop.counters().succeeded(endpoint().status());
         }
         leave();
-        exchange.end(exchange.keeps(), !exchange.bodyReader().ended());
+        exchange.end(exchange.keepAlive(), !exchange.bodyReader().ended());
     }
 
     void onClientWritable() {
         UpstreamStream taken = connection;
         TranslatedAnswer translation = translated;
         if (translation != null) {
-            translation.goOn();
+            translation.resume();
         } else if (taken != null) {
             taken.setReading(true);
-            setDeadline(System.nanoTime() + lane().idleNanos);
+            setDeadline(System.nanoTime() + upstreamState().idleNanos);
         }
     }
 
@@ -461,7 +464,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         } else if (exchange.phase() == Phase.RESPOND) {
             attemptFailed();
             leave();
-            exchange.cutOff(GrpcCode.UNAVAILABLE, "The backend ended the call before it was complete");
+            exchange.abortResponse(GrpcCode.UNAVAILABLE, "The backend ended the call before it was complete");
         } else {
             fail(failure);
         }
@@ -471,15 +474,15 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     private void fail(Failure failure) {
         attempts.remember(failure);
         switch (failure) {
-            case OVERLOADED, REFUSED, TOO_LARGE -> letGo(); // no evidence about endpoint health
+            case OVERLOADED, REFUSED, TOO_LARGE -> releaseEndpoint(); // no evidence about endpoint health
             case CONNECT, CONNECT_TIMEOUT, TLS, RESET, MALFORMED, TIMEOUT -> {}
         }
         attemptFailed();
-        if (attempts.repeats(failure, isReplayable())) {
-            again();
+        if (attempts.shouldRetry(failure, isReplayable())) {
+            retry();
         } else {
             leave();
-            exchange.answerProblem(Problems.of(failure));
+            exchange.respondWithProblem(Problems.of(failure));
         }
     }
 
@@ -487,7 +490,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         return upload.isReplayable() || exchange.bodyReader().data() == 0 && !attempts.isSent();
     }
 
-    private void again() {
+    private void retry() {
         exchange.record.retries++;
         exchange.enter(Phase.CONNECT);
         long delay = attempts.delayNanos();
@@ -500,7 +503,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     private void attemptAfter(long delay) {
         long waiting = ++ticket;
-        setDeadline(System.nanoTime() + delay + lane().connectNanos);
+        setDeadline(System.nanoTime() + delay + upstreamState().connectNanos);
         loop.events()
                 .schedule(
                         () -> {
@@ -517,12 +520,12 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         attempts.failed(endpoint);
         if (busy) {
             busy = false;
-            loop.counters().failed(endpoint, lane().mostFailuresInARow, loop.ejected());
+            loop.counters().failed(endpoint, upstreamState().mostFailuresInARow, loop.ejected());
         }
     }
 
     /** Releases the endpoint without recording an outcome. */
-    private void letGo() {
+    private void releaseEndpoint() {
         if (busy) {
             busy = false;
             loop.counters().ended(endpoint().status());
@@ -534,7 +537,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         if (exchange.phase() == Phase.RESPOND) {
             abandon();
             boolean total = System.nanoTime() >= endBefore;
-            exchange.cutOff(total ? GrpcCode.DEADLINE_EXCEEDED : GrpcCode.UNAVAILABLE, "The call took too long");
+            exchange.abortResponse(total ? GrpcCode.DEADLINE_EXCEEDED : GrpcCode.UNAVAILABLE, "The call took too long");
         } else if (System.nanoTime() >= endBefore) {
             giveUp(Problems.TOTAL_TIMEOUT);
         } else if (translated != null && (taken == null || translated.waits()) || taken != null && upload.waits()) {
@@ -554,7 +557,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
 
     private void giveUp(Problem problem) {
         abandon();
-        exchange.answerProblem(problem);
+        exchange.respondWithProblem(problem);
     }
 
     private void abandonConnection() {
@@ -572,7 +575,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         abandonConnection();
         if (busy) {
             traffic.pools().forget(endpoint(), this, ticket);
-            letGo();
+            releaseEndpoint();
         }
         ticket++;
         leave();

@@ -31,9 +31,9 @@ final class GrpcCall {
     private static final byte[] NOTHING = {};
 
     private boolean active;
-    private boolean hidden;
+    private boolean transcoded;
     private boolean codeInHead;
-    private boolean answering;
+    private boolean responding;
     private boolean timed;
     private long deadline = Long.MAX_VALUE;
     private @Nullable GrpcCode code;
@@ -41,9 +41,9 @@ final class GrpcCall {
 
     void clear() {
         active = false;
-        hidden = false;
+        transcoded = false;
         codeInHead = false;
-        answering = false;
+        responding = false;
         timed = false;
         deadline = Long.MAX_VALUE;
         code = null;
@@ -71,13 +71,13 @@ final class GrpcCall {
      * Returns the problem, or null.
      */
     @Nullable
-    Problem hide(ParsedRequest request, long nowNanos) {
-        hidden = true;
+    Problem beginTranscoded(ParsedRequest request, long nowNanos) {
+        transcoded = true;
         return timeout(request, nowNanos);
     }
 
     private @Nullable Problem timeout(ParsedRequest request, long nowNanos) {
-        int timeout = active || hidden ? request.indexOf(TIMEOUT, 0) : -1;
+        int timeout = active || transcoded ? request.indexOf(TIMEOUT, 0) : -1;
         if (timeout < 0) {
             return null;
         }
@@ -105,12 +105,12 @@ final class GrpcCall {
 
     /** Whether the upstream request is gRPC, including transcoded calls. */
     boolean needsTrailers() {
-        return active || hidden;
+        return active || transcoded;
     }
 
     /** Whether the upstream response has started, so that trailers can end it. */
-    boolean isAnswering() {
-        return active && answering;
+    boolean isResponding() {
+        return active && responding;
     }
 
     /** The client's deadline as a {@link System#nanoTime} value; {@code Long.MAX_VALUE} if none. */
@@ -133,17 +133,17 @@ final class GrpcCall {
     }
 
     /** Inspects the upstream head, which carries the status code in a trailers-only response. */
-    void answered(ParsedResponse head) {
+    void onResponseHead(ParsedResponse head) {
         if (!needsTrailers()) {
             return;
         }
         code = null; // this and the next may be from an earlier attempt
-        answering = false;
+        responding = false;
         HeaderTable fields = head.headers();
         for (int field = 0; field < fields.count(); field++) {
             byte[] buffer = head.buffer();
             if (TYPE.matches(buffer, fields.nameStart(field), fields.nameEnd(field))) {
-                answering = isGrpc(buffer, fields.valueStart(field), fields.valueEnd(field));
+                responding = isGrpc(buffer, fields.valueStart(field), fields.valueEnd(field));
             } else if (Octets.equalsIgnoreCase(buffer, fields.nameStart(field), fields.nameEnd(field), STATUS)) {
                 code = GrpcCode.of(buffer, fields.valueStart(field), fields.valueEnd(field));
             }
@@ -207,7 +207,7 @@ final class GrpcCall {
     }
 
     /** Prepares a local response without messages. Returns its body: the status for gRPC-Web, otherwise empty. */
-    byte[] answer(Exchange exchange, int status, String message) {
+    byte[] localResponse(Exchange exchange, int status, String message) {
         GrpcCode own = GrpcCode.ofGatewayStatus(status);
         code = own;
         if (web != null) {
@@ -226,13 +226,13 @@ final class GrpcCall {
 
     /** The status from the upstream or gateway, or null so far. For a transcoded call, only one sent before any message. */
     @Nullable
-    GrpcCode told() {
+    GrpcCode reportedCode() {
         return active || codeInHead ? code : null;
     }
 
     /** The final status; null if unfinished or not a call. A missing upstream status counts as UNKNOWN. */
     @Nullable
     GrpcCode code() {
-        return code == null && answering ? GrpcCode.UNKNOWN : code;
+        return code == null && responding ? GrpcCode.UNKNOWN : code;
     }
 }

@@ -84,7 +84,7 @@ final class HeldBody implements RequestBody {
 
     /** The lower one of the limits of the listener and of the filters. */
     long maxBytes() {
-        long ofListener = exchange.client().terms().bodyBytes();
+        long ofListener = exchange.client().settings().bodyBytes();
         return ofListener == 0 ? limit : Math.min(ofListener, limit);
     }
 
@@ -119,7 +119,7 @@ final class HeldBody implements RequestBody {
         if (translations.isEmpty()) {
             return collectAsItIs(mostBytes, then);
         }
-        Filter.Outcome collected = collectAsItIs(maxUntranslated, () -> goOn(translateWhole(mostBytes, then), then));
+        Filter.Outcome collected = collectAsItIs(maxUntranslated, () -> resume(translateWhole(mostBytes, then), then));
         return collected == Filter.Outcome.CONTINUE ? translateWhole(mostBytes, then) : collected;
     }
 
@@ -160,7 +160,7 @@ final class HeldBody implements RequestBody {
         WholeBody whole = new WholeBody(exchange.loop.events(), List.copyOf(translations), mostBytes);
         translated = whole;
         translations.clear();
-        boolean done = whole.translate(known, () -> goOn(take(whole), then));
+        boolean done = whole.translate(known, () -> resume(take(whole), then));
         return done ? take(whole) : Filter.Outcome.WAIT;
     }
 
@@ -174,9 +174,9 @@ final class HeldBody implements RequestBody {
         return Filter.Outcome.CONTINUE;
     }
 
-    private void goOn(Filter.Outcome outcome, Runnable then) {
+    private void resume(Filter.Outcome outcome, Runnable then) {
         if (outcome == Filter.Outcome.CONTINUE) {
-            exchange.goOn(then);
+            exchange.continueWith(then);
         } else if (outcome == Filter.Outcome.ANSWERED) {
             exchange.resume(outcome);
         }
@@ -189,13 +189,14 @@ final class HeldBody implements RequestBody {
         }
         ClientStream client = exchange.client();
         switch (collector.read(in, exchange.bodyReader(), client.allocator())) {
-            case MORE -> client.setDeadline(System.nanoTime() + client.terms().bodyNanos());
-            case TOO_LARGE -> exchange.answerProblem(Problems.BODY_TOO_LARGE);
-            case NO_ROOM -> exchange.answerProblem(Problems.TOO_MANY_BODIES);
-            case MALFORMED -> exchange.answerProblem(Problems.BAD_BODY);
+            case MORE ->
+                client.setDeadline(System.nanoTime() + client.settings().bodyNanos());
+            case TOO_LARGE -> exchange.respondWithProblem(Problems.BODY_TOO_LARGE);
+            case NO_ROOM -> exchange.respondWithProblem(Problems.TOO_MANY_BODIES);
+            case MALFORMED -> exchange.respondWithProblem(Problems.BAD_BODY);
             case WHOLE -> {
                 client.setDeadline(System.nanoTime() + Exchange.AWAIT_NANOS);
-                exchange.goOn(collector.finish());
+                exchange.continueWith(collector.finish());
             }
         }
     }
@@ -212,7 +213,7 @@ final class HeldBody implements RequestBody {
     }
 
     /** Translates a buffered request body into another complete body. Single use; confined to its loop. */
-    private static final class WholeBody implements TranslatedBody.Taker {
+    private static final class WholeBody implements TranslatedBody.Sink {
         private final int mostBytes;
         private final TranslatedBody translated;
         private final ByteArrayOutputStream all = new ByteArrayOutputStream(1024);
@@ -232,7 +233,7 @@ final class HeldBody implements RequestBody {
             do {
                 int length = Math.min(TranslatedBody.PART, body.length - position);
                 boolean last = position + length == body.length;
-                translated.give(Unpooled.wrappedBuffer(body, position, length), last);
+                translated.feed(Unpooled.wrappedBuffer(body, position, length), last);
                 position += length;
             } while (position < body.length && !done);
             then = newThen;
@@ -265,7 +266,7 @@ final class HeldBody implements RequestBody {
                 return;
             }
             if (all.size() + (long) part.readableBytes() > mostBytes) {
-                refused(Problems.BODY_TOO_LARGE);
+                rejected(Problems.BODY_TOO_LARGE);
                 return;
             }
             byte[] bytes = new byte[part.readableBytes()];
@@ -280,7 +281,7 @@ final class HeldBody implements RequestBody {
         public void wantsMore() {}
 
         @Override
-        public void refused(Problem newProblem) {
+        public void rejected(Problem newProblem) {
             if (!done) {
                 problem = newProblem;
                 isDone();
@@ -308,7 +309,7 @@ final class HeldBody implements RequestBody {
         private static final int FRAMING = 16 * 1024;
 
         /** The body is held twice: as received, and as one array once complete. */
-        private static final int TIMES = 2;
+        private static final int COPIES = 2;
 
         private int mostBytes;
         private long taken;
@@ -372,10 +373,10 @@ final class HeldBody implements RequestBody {
             if (reader.data() > mostBytes || padded) {
                 return Progress.TOO_LARGE;
             }
-            if (!HeapRoom.COLLECTED_BODIES.tryReserve((long) TIMES * length)) {
+            if (!HeapRoom.COLLECTED_BODIES.tryReserve((long) COPIES * length)) {
                 return Progress.NO_ROOM;
             }
-            taken += (long) TIMES * length;
+            taken += (long) COPIES * length;
             all.writeBytes(in, start, length);
             return reader.ended() ? Progress.WHOLE : Progress.MORE;
         }

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /** State shared by a listener's connections: its live settings and connection count. Thread-safe. */
 public final class ListenerGate {
     private final AtomicInteger connections = new AtomicInteger();
-    private volatile Terms terms;
+    private volatile Settings settings;
     private volatile @Nullable TlsFront tls;
 
     /**
      * Precomputed settings.
      *
-     * @param own an internal route that handles all requests; null to use the configured routes
+     * @param internalRoute an internal route that handles all requests; null to use the configured routes
      */
-    public record Terms(
+    public record Settings(
             String name,
             int headBytes,
             int fields,
@@ -36,13 +36,13 @@ public final class ListenerGate {
             long headNanos,
             long idleNanos,
             long bodyNanos,
-            Trust trust,
+            TrustedProxies trust,
             boolean tcp,
             boolean proxied,
-            @Nullable RoutePlan own) {
-        static Terms of(Listener listener, @Nullable RoutePlan own) {
+            @Nullable RoutePlan internalRoute) {
+        static Settings of(Listener listener, @Nullable RoutePlan own) {
             PerAddress perAddress = listener.limits().perAddress();
-            return new Terms(
+            return new Settings(
                     listener.name(),
                     listener.limits().headBytes(),
                     listener.limits().fields(),
@@ -55,7 +55,7 @@ public final class ListenerGate {
                     listener.timeouts().head().toNanos(),
                     listener.timeouts().idle().toNanos(),
                     listener.timeouts().body().toNanos(),
-                    listener.trusted().isEmpty() ? Trust.NOBODY : new Trust(listener.trusted()),
+                    listener.trusted().isEmpty() ? TrustedProxies.NONE : new TrustedProxies(listener.trusted()),
                     listener.tcp().isPresent(),
                     listener.proxyProtocol(),
                     own);
@@ -64,19 +64,19 @@ public final class ListenerGate {
 
     /** @param tls null for plaintext */
     public ListenerGate(Listener listener, @Nullable TlsFront tls) {
-        this.terms = Terms.of(listener, null);
+        this.settings = Settings.of(listener, null);
         this.tls = tls;
     }
 
     /** @param own handles all requests on this internal listener */
     public ListenerGate(Listener listener, RoutePlan own) {
-        this.terms = Terms.of(listener, own);
+        this.settings = Settings.of(listener, own);
         this.tls = null;
     }
 
     /** Applies a new revision. */
-    public void follow(Listener listener, @Nullable TlsFront newTls) {
-        terms = Terms.of(listener, null);
+    public void update(Listener listener, @Nullable TlsFront newTls) {
+        settings = Settings.of(listener, null);
         tls = newTls;
     }
 
@@ -86,32 +86,32 @@ public final class ListenerGate {
     }
 
     public String name() {
-        return terms.name;
+        return settings.name;
     }
 
     /** The per-address limits. */
     public PerAddress perAddress() {
-        return terms.perAddress;
+        return settings.perAddress;
     }
 
     /** The connection rate limit per address; null if unlimited. */
     public @Nullable Pace pace() {
-        return terms.pace;
+        return settings.pace;
     }
 
     /** Whether the peer is a trusted proxy, which may represent many clients. */
     public boolean trusts(InetAddress peer) {
-        return terms.trust.trusts(peer.getAddress());
+        return settings.trust.trusts(peer.getAddress());
     }
 
     /** The settings of the live revision. */
-    public Terms terms() {
-        return terms;
+    public Settings settings() {
+        return settings;
     }
 
     /** Counts a connection; returns false if it exceeds the limit. */
     public boolean enter() {
-        int most = terms.connections;
+        int most = settings.connections;
         return connections.incrementAndGet() <= most || most == 0;
     }
 
@@ -126,14 +126,14 @@ public final class ListenerGate {
     }
 
     /** The proxy networks trusted to report a client's address. Immutable. */
-    public static final class Trust {
-        static final Trust NOBODY = new Trust(List.of());
+    public static final class TrustedProxies {
+        static final TrustedProxies NONE = new TrustedProxies(List.of());
 
         private final byte[][] networks;
         private final int[] bits;
 
         /** @param cidrs already validated, such as {@code 10.0.0.0/8} or {@code ::1} */
-        Trust(List<String> cidrs) {
+        TrustedProxies(List<String> cidrs) {
             networks = new byte[cidrs.size()][];
             bits = new int[cidrs.size()];
             for (int i = 0; i < networks.length; i++) {

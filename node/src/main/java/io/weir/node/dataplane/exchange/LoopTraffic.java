@@ -32,12 +32,12 @@ public final class LoopTraffic {
 
     private final Loop loop;
     private final UpstreamPools pools;
-    private final ChallengeAnswers challenges;
+    private final AcmeChallengeResponder challenges;
     private final Set<OpenConnection> connections = new HashSet<>();
     private final ArrayDeque<Exchange> spare = new ArrayDeque<>();
-    private final Map<String, UpstreamLane> lanesByName = new HashMap<>();
-    private @Nullable UpstreamLane[] lanes = new UpstreamLane[0];
-    private @Nullable RouteSheet[] sheets = new RouteSheet[0];
+    private final Map<String, UpstreamState> upstreamStatesByName = new HashMap<>();
+    private @Nullable UpstreamState[] upstreamStates = new UpstreamState[0];
+    private @Nullable RouteSheet[] preparedRoutes = new RouteSheet[0];
     private final FieldsReader fieldsReader = new FieldsReader();
     private final FieldsWriter fieldsWriter = new FieldsWriter();
     private final IdentifiedExchanges identified = new IdentifiedExchanges(this);
@@ -46,7 +46,7 @@ public final class LoopTraffic {
     /** @param certificates supplies pending ACME challenges */
     public LoopTraffic(Loop loop, UpstreamPools.Gates gates, Certificates certificates) {
         this.loop = loop;
-        this.challenges = new ChallengeAnswers(certificates);
+        this.challenges = new AcmeChallengeResponder(certificates);
         this.pools = new UpstreamPools(loop, gates);
     }
 
@@ -64,7 +64,7 @@ public final class LoopTraffic {
         return fieldsWriter;
     }
 
-    ChallengeAnswers challenges() {
+    AcmeChallengeResponder challenges() {
         return challenges;
     }
 
@@ -79,40 +79,40 @@ public final class LoopTraffic {
 
     /** The route's precomputed bytes, built once per loop and revision. */
     @SuppressWarnings("ReferenceEquality") // one object for each route of a revision
-    RouteSheet sheet(RoutePlan plan) {
+    RouteSheet preparedRoute(RoutePlan plan) {
         int id = plan.id();
-        if (id >= sheets.length) {
-            sheets = Arrays.copyOf(sheets, Math.max(16, id * 2));
+        if (id >= preparedRoutes.length) {
+            preparedRoutes = Arrays.copyOf(preparedRoutes, Math.max(16, id * 2));
         }
-        RouteSheet sheet = sheets[id];
+        RouteSheet sheet = preparedRoutes[id];
         if (sheet == null || sheet.plan != plan) {
             sheet = new RouteSheet(plan);
-            sheets[id] = sheet;
+            preparedRoutes[id] = sheet;
         }
         return sheet;
     }
 
     /** Clears prepared routes after a revision change; they would keep the old revision in memory. */
-    public void forgetSheets() {
-        sheets = new RouteSheet[0];
+    public void clearPreparedRoutes() {
+        preparedRoutes = new RouteSheet[0];
     }
 
     /** The upstream's retry policy. */
     public Retries retries(UpstreamPlan plan) {
-        return lane(plan).retries;
+        return upstreamState(plan).retries;
     }
 
     @SuppressWarnings("ReferenceEquality") // one object for each upstream of a revision
-    UpstreamLane lane(UpstreamPlan plan) {
+    UpstreamState upstreamState(UpstreamPlan plan) {
         int id = plan.id();
-        if (id >= lanes.length) {
-            lanes = Arrays.copyOf(lanes, Math.max(16, id * 2));
+        if (id >= upstreamStates.length) {
+            upstreamStates = Arrays.copyOf(upstreamStates, Math.max(16, id * 2));
         }
-        UpstreamLane lane = lanes[id];
+        UpstreamState lane = upstreamStates[id];
         if (lane == null || lane.plan != plan) {
-            lane = lanesByName.computeIfAbsent(plan.name(), name -> new UpstreamLane(plan));
-            lane.follow(plan);
-            lanes[id] = lane;
+            lane = upstreamStatesByName.computeIfAbsent(plan.name(), name -> new UpstreamState(plan));
+            lane.update(plan);
+            upstreamStates[id] = lane;
         }
         return lane;
     }
@@ -258,7 +258,7 @@ public final class LoopTraffic {
             List<Exchange> over = new ArrayList<>();
             for (Exchange exchange = first; exchange != null; exchange = exchange.nextIdentified) {
                 CredentialLifetime tenure = exchange.tenure;
-                long end = tenure == null ? Long.MAX_VALUE : exchange.endOfTenure(tenure.endMillis(), now);
+                long end = tenure == null ? Long.MAX_VALUE : exchange.credentialDeadline(tenure.endMillis(), now);
                 if (tenure != null && tenure.isRevoked() || now >= end) {
                     over.add(exchange);
                 } else {
@@ -267,7 +267,7 @@ public final class LoopTraffic {
             }
             for (Exchange exchange : over) {
                 if (exchange.tenure != null) { // otherwise it ended along with another exchange
-                    exchange.endTenure();
+                    exchange.onCredentialInvalid();
                 }
             }
         }
@@ -277,18 +277,18 @@ public final class LoopTraffic {
      * Serves pending ACME HTTP-01 challenges (RFC 8555 §8.3). Runs before routing on every listener, since the CA follows
      * redirects. Usually inspects only one byte of the path.
      */
-    static final class ChallengeAnswers {
+    static final class AcmeChallengeResponder {
         static final String CONTENT_TYPE = "application/octet-stream";
         private static final byte[] FOLDER = Octets.ascii("/.well-known/acme-challenge/");
 
         private final Certificates certificates;
 
-        ChallengeAnswers(Certificates certificates) {
+        AcmeChallengeResponder(Certificates certificates) {
             this.certificates = certificates;
         }
 
         /** The response body, or null if the request is not for a pending challenge. */
-        byte @Nullable [] to(ParsedRequest request) {
+        byte @Nullable [] responseTo(ParsedRequest request) {
             int start = request.pathStart();
             int token = start + FOLDER.length;
             byte[] buffer = request.buffer();
@@ -314,7 +314,7 @@ public final class LoopTraffic {
     }
 
     /** Per-loop state of one upstream. The counts outlive revisions. Confined to its loop. */
-    static final class UpstreamLane {
+    static final class UpstreamState {
         final RetryBudget budget = new RetryBudget();
         int active;
         UpstreamPlan plan;
@@ -325,13 +325,13 @@ public final class LoopTraffic {
         long totalNanos;
         int mostFailuresInARow;
 
-        UpstreamLane(UpstreamPlan plan) {
+        UpstreamState(UpstreamPlan plan) {
             this.plan = plan;
             this.retries = new Retries(plan.model().retry());
-            follow(plan);
+            update(plan);
         }
 
-        void follow(UpstreamPlan newPlan) {
+        void update(UpstreamPlan newPlan) {
             plan = newPlan;
             retries = new Retries(newPlan.model().retry());
             UpstreamTimeouts timeouts = newPlan.model().timeouts();

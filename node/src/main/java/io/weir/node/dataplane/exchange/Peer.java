@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
-import io.weir.node.dataplane.exchange.ListenerGate.Trust;
+import io.weir.node.dataplane.exchange.ListenerGate.TrustedProxies;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 public record Peer(byte[] address, byte[] text, boolean trusted, boolean secure) {
     /** Caches a connection's {@link Peer} for the live revision's trusted networks. Confined to its loop. */
-    public static final class PeerView {
+    public static final class PeerResolver {
         private final ListenerGate gate;
         private final boolean secure;
         private @Nullable Peer peer;
-        private @Nullable Trust peerTrust;
+        private @Nullable TrustedProxies peerTrust;
 
         /** @param secure whether the connection is over TLS */
-        public PeerView(ListenerGate gate, boolean secure) {
+        public PeerResolver(ListenerGate gate, boolean secure) {
             this.gate = gate;
             this.secure = secure;
         }
 
         @SuppressWarnings("ReferenceEquality") // recomputed when a revision changes the trusted networks
         public Peer of(Channel channel) {
-            Trust trust = gate.terms().trust();
+            TrustedProxies trust = gate.settings().trust();
             Peer known = peer;
             if (known == null || peerTrust != trust) {
                 InetAddress address = address(channel);

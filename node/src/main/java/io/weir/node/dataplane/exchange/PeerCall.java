@@ -22,7 +22,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     private final long headNanos;
     private final PeerReplyListener answer;
     private @Nullable UpstreamStream stream;
-    private boolean answering;
+    private boolean responding;
     private boolean over;
 
     PeerCall(LoopTraffic traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener answer) {
@@ -44,7 +44,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
 
     @Override
     protected void onDeadline(long nowNanos) {
-        if (answering && answer.onSilence()) {
+        if (responding && answer.onSilence()) {
             waitFor(SILENCE_NANOS);
             return;
         }
@@ -52,12 +52,12 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
             traffic.pools().forget(peer.endpoint(), this, 0);
             notAsked();
         } else {
-            cut();
+            abort();
         }
     }
 
     /** Aborts the call. */
-    private void cut() {
+    private void abort() {
         UpstreamStream open = stream;
         stream = null;
         if (open != null) {
@@ -123,10 +123,10 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     public void onHead(
             ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         if (framing == BodyReader.Framing.CHUNKED || framing == BodyReader.Framing.CLOSE) {
-            cut(); // peers always send a content length
+            abort(); // peers always send a content length
             return;
         }
-        answering = true;
+        responding = true;
         answer.onHead(head);
         onBody(in, start, length, ended);
     }

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 /** The changes that filters make to a request head; {@link RequestWriter} applies them. Reused; only on its event loop. */
 final class RequestChanges implements UpstreamRequest {
     /** A header that replaces all others of its name. */
-    record OwnField(HeaderName name, String value) {}
+    record Header(HeaderName name, String value) {}
 
-    final List<HeaderName> droppedFields = new ArrayList<>(4);
+    final List<HeaderName> droppedHeaders = new ArrayList<>(4);
     final List<byte[]> requestLines = new ArrayList<>(2);
     final List<String> droppedParameters = new ArrayList<>(0);
     final List<String> droppedCookies = new ArrayList<>(0);
-    final List<OwnField> ownFields = new ArrayList<>(0);
+    final List<Header> setHeaders = new ArrayList<>(0);
     /** Headers that were removed must not return as trailers. */
     final List<HeaderName> refusedTrailers = new ArrayList<>(4);
     /** Path and query in place of the client's, with {@link #ownMethod}. */
@@ -43,11 +43,11 @@ final class RequestChanges implements UpstreamRequest {
     }
 
     void clear() {
-        droppedFields.clear();
+        droppedHeaders.clear();
         requestLines.clear();
         droppedParameters.clear();
         droppedCookies.clear();
-        ownFields.clear();
+        setHeaders.clear();
         refusedTrailers.clear();
         ownTarget = null;
         ownMethod = "";
@@ -60,9 +60,9 @@ final class RequestChanges implements UpstreamRequest {
         ownTarget = first.ownTarget;
         ownMethod = "GET";
         withheld = first.withheld;
-        droppedFields.addAll(first.droppedFields);
+        droppedHeaders.addAll(first.droppedHeaders);
         requestLines.addAll(first.requestLines);
-        ownFields.addAll(first.ownFields);
+        setHeaders.addAll(first.setHeaders);
         droppedParameters.addAll(first.droppedParameters);
         droppedCookies.addAll(first.droppedCookies);
     }
@@ -109,9 +109,9 @@ final class RequestChanges implements UpstreamRequest {
         String found = null;
         for (int field = request.indexOf(name, 0); field >= 0; field = request.indexOf(name, field + 1)) {
             if (!fields.isNamedByConnection(field)
-                    && !RequestWriter.isUnbelieved(
+                    && !RequestWriter.isUntrusted(
                             fields.known(field), exchange.client().peer().trusted())
-                    && !RequestWriter.isDropped(request.buffer(), fields, field, droppedFields)) {
+                    && !RequestWriter.isDropped(request.buffer(), fields, field, droppedHeaders)) {
                 String value = cookies
                         ? CookieLines.kept(exchange, field)
                         : request.text(request.valueStart(field), request.valueEnd(field));
@@ -145,7 +145,7 @@ final class RequestChanges implements UpstreamRequest {
 
     @Override
     public @Nullable String header(HeaderName name) {
-        for (OwnField field : ownFields) {
+        for (Header field : setHeaders) {
             if (field.name().equals(name)) {
                 return field.value();
             }
@@ -157,7 +157,7 @@ final class RequestChanges implements UpstreamRequest {
     @Override
     public void setHeader(HeaderName name, String value) {
         removeHeader(name);
-        ownFields.add(new OwnField(name, value));
+        setHeaders.add(new Header(name, value));
     }
 
     @Override
@@ -174,11 +174,11 @@ final class RequestChanges implements UpstreamRequest {
 
     @Override
     public void removeClientHeader(HeaderName name) {
-        droppedFields.add(name);
+        droppedHeaders.add(name);
         if (!withoutTrailers) {
             refusedTrailers.add(name);
         }
-        ownFields.removeIf(field -> field.name().equals(name));
+        setHeaders.removeIf(field -> field.name().equals(name));
     }
 
     @Override
@@ -195,7 +195,7 @@ final class RequestChanges implements UpstreamRequest {
     public @Nullable Problem callGrpc(String target) {
         ownMethod = "POST";
         ownTarget = target;
-        return exchange.call.hide(exchange.request, exchange.record.startNanos);
+        return exchange.call.beginTranscoded(exchange.request, exchange.record.startNanos);
     }
 
     @Override
@@ -204,13 +204,13 @@ final class RequestChanges implements UpstreamRequest {
     }
 
     /** What the route's edits remove or replace, they do of what filters have said, too. */
-    void settleFields() {
+    void applyRouteEdits() {
         HeaderName[] edited = exchange.sheet().requestRemoved();
         for (int i = 0; i < edited.length; i++) {
             HeaderName name = edited[i];
             AddedLines.drop(requestLines, name);
-            if (!ownFields.isEmpty()) {
-                ownFields.removeIf(field -> field.name().equals(name));
+            if (!setHeaders.isEmpty()) {
+                setHeaders.removeIf(field -> field.name().equals(name));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Route.Action;
-import io.weir.node.dataplane.exchange.ListenerGate.Trust;
+import io.weir.node.dataplane.exchange.ListenerGate.TrustedProxies;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
 import io.weir.policy.api.RouteMatch;
@@ -21,7 +21,7 @@ final class RequestChecks {
 
     private RequestChecks() {}
 
-    static void identifyClient(ParsedRequest request, Peer peer, ListenerGate.Terms terms) {
+    static void identifyClient(ParsedRequest request, Peer peer, ListenerGate.Settings terms) {
         request.from(peer.address(), terms.name());
         if (peer.trusted()) {
             byte[] forwarded = ForwardedChain.client(request, terms.trust());
@@ -32,7 +32,7 @@ final class RequestChecks {
     }
 
     /** Null if the request is acceptable. */
-    static @Nullable Problem problem(ParsedRequest request, ListenerGate.Terms terms, @Nullable TlsConnection tls) {
+    static @Nullable Problem problem(ParsedRequest request, ListenerGate.Settings terms, @Nullable TlsConnection tls) {
         HeaderTable fields = request.headers();
         int expectation = fields.expectation();
         if (expectation >= 0 && !request.http10() && !fields.valueIs(expectation, EXPECTED)) {
@@ -68,7 +68,7 @@ final class RequestChecks {
     }
 
     /** Checks an upgrade request and records whether it is a WebSocket. Returns the problem, or null. */
-    static @Nullable Problem shakeHands(Exchange exchange, RoutePlan plan) {
+    static @Nullable Problem checkUpgrade(Exchange exchange, RoutePlan plan) {
         ParsedRequest request = exchange.request;
         exchange.webSocket = plan.action() instanceof Action.Forward && WebSocketHandshake.isRequested(request);
         WebSocketHandshake.Fault fault = exchange.webSocket ? WebSocketHandshake.fault(request) : null;
@@ -94,7 +94,7 @@ final class RequestChecks {
         private ForwardedChain() {}
 
         /** The client address, or null if the headers contain none. */
-        static byte @Nullable [] client(ParsedRequest request, Trust trust) {
+        static byte @Nullable [] client(ParsedRequest request, TrustedProxies trust) {
             HeaderTable fields = request.headers();
             byte[] best = null;
             for (int field = fields.count() - 1; field >= 0; field--) {
@@ -118,7 +118,7 @@ final class RequestChecks {
         }
 
         /** Whether the client reached the first proxy over TLS. */
-        static boolean saysHttps(ParsedRequest request) {
+        static boolean isHttps(ParsedRequest request) {
             HeaderTable fields = request.headers();
             for (int field = 0; field < fields.count(); field++) {
                 if (fields.known(field) == KnownHeader.X_FORWARDED_PROTO) {

@@ -61,13 +61,13 @@ final class RequestWriter {
         for (int i = 0; i < lines.size(); i++) {
             out.add(lines.get(i));
         }
-        ownFields(out, changes.ownFields);
+        ownFields(out, changes.setHeaders);
         out.add(sheet.requestLines).line();
     }
 
-    private static void ownFields(HeadBytes out, List<RequestChanges.OwnField> fields) {
+    private static void ownFields(HeadBytes out, List<RequestChanges.Header> fields) {
         for (int i = 0; i < fields.size(); i++) {
-            RequestChanges.OwnField field = fields.get(i);
+            RequestChanges.Header field = fields.get(i);
             out.add(field.name().toString()).add(NAME_END).add(field.value()).line();
         }
     }
@@ -168,7 +168,7 @@ final class RequestWriter {
             if (isKept(fields, field, trusted)
                     && !fields.isNamedByConnection(field)
                     && !sheet.removesFromRequest(buffer, fields, field)
-                    && !isDropped(buffer, fields, field, changes.droppedFields)
+                    && !isDropped(buffer, fields, field, changes.droppedHeaders)
                     && !CookieLines.edits(buffer, fields, field, changes)
                     && !call.rewrites(buffer, fields, field)) {
                 continue;
@@ -192,7 +192,7 @@ final class RequestWriter {
     }
 
     /** Whether this is a proxy-only header sent by an untrusted peer. */
-    static boolean isUnbelieved(int known, boolean trusted) {
+    static boolean isUntrusted(int known, boolean trusted) {
         return switch (known) {
             case KnownHeader.X_FORWARDED_FOR,
                     KnownHeader.X_FORWARDED_PROTO,
@@ -270,7 +270,7 @@ final class RequestWriter {
                 if (edits(buffer, fields, field, changes)
                         && !fields.isNamedByConnection(field)
                         && !sheet.removesFromRequest(buffer, fields, field)
-                        && !RequestWriter.isDropped(buffer, fields, field, changes.droppedFields)) {
+                        && !RequestWriter.isDropped(buffer, fields, field, changes.droppedHeaders)) {
                     line(out, buffer, fields.valueStart(field), fields.valueEnd(field), changes.droppedCookies);
                 }
             }

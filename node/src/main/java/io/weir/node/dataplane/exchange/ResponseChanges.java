@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 final class ResponseChanges implements ClientResponse {
     private static final HeaderName ACCEPT_ENCODING = HeaderName.of("accept-encoding");
 
-    record OwnAnswer(int status, String contentType, byte[] body) {}
+    record LocalResponse(int status, String contentType, byte[] body) {}
 
     /** The first one is nearest to the client. */
     final List<Supplier<AnswerTranslation>> translations = new ArrayList<>(0);
 
     @Nullable
-    OwnAnswer ownAnswer;
+    LocalResponse local;
 
     @Nullable
     WatchedAnswer watched;
@@ -49,7 +49,7 @@ final class ResponseChanges implements ClientResponse {
 
     void clear() {
         translations.clear();
-        ownAnswer = null;
+        local = null;
         watched = null;
         dropServed();
         live = null;
@@ -85,7 +85,7 @@ final class ResponseChanges implements ClientResponse {
 
     @Override
     public void send(int newStatus, String contentType, byte[] body) {
-        ownAnswer = new OwnAnswer(newStatus, contentType, body);
+        local = new LocalResponse(newStatus, contentType, body);
     }
 
     @Override

@@ -33,7 +33,7 @@ final class RouteSheet {
     final int withheld;
 
     /** Whether responses get a {@code Via} header. */
-    final boolean tellsVia;
+    final boolean addsVia;
 
     final boolean rewrites;
     final int prefixLength;
@@ -55,7 +55,7 @@ final class RouteSheet {
         requestLines = lines(plan.request(), "");
         responseRemoved = removed(plan.response());
         withheld = Stream.of(requestRemoved).mapToInt(ClientFields::bit).reduce(0, (a, b) -> a | b);
-        tellsVia = Stream.of(responseRemoved).noneMatch(VIA::equals);
+        addsVia = Stream.of(responseRemoved).noneMatch(VIA::equals);
         Map<String, String> missing = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         missing.putAll(plan.missing());
         String varies = missing.remove("Vary");
@@ -63,7 +63,7 @@ final class RouteSheet {
         missingLines = missing.entrySet().stream().map(RouteSheet::line).toArray(byte[][]::new);
         responseLines = joined(lines(plan.response(), ""), plan.responseLines());
         ownAnswerLines = joined(lines(plan.response(), TYPE), plan.responseLines());
-        vary = varies == null ? null : unsaid(new VaryLine(varies));
+        vary = varies == null ? null : ifAbsent(new VaryLine(varies));
         fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : new byte[0];
         rewrites = plan.rewrite().isPresent();
         prefixLength =
@@ -81,8 +81,8 @@ final class RouteSheet {
                 .toArray(HeaderName[]::new);
     }
 
-    private @Nullable VaryLine unsaid(VaryLine line) {
-        return line.isSaid(responseLines, responseLines.length) ? null : line;
+    private @Nullable VaryLine ifAbsent(VaryLine line) {
+        return line.isPresent(responseLines, responseLines.length) ? null : line;
     }
 
     private static byte[] joined(byte[] first, byte[] second) {
@@ -128,7 +128,9 @@ final class RouteSheet {
      */
     void addMissing(HeadBytes out, byte[] buffer, @Nullable HeaderTable fields, byte[] extra, int extraLength) {
         VaryLine line = vary;
-        if (line != null && (fields == null || !line.isSaid(buffer, fields)) && !line.isSaid(extra, extraLength)) {
+        if (line != null
+                && (fields == null || !line.isPresent(buffer, fields))
+                && !line.isPresent(extra, extraLength)) {
             line.write(out);
         }
         for (int i = 0; i < missingNames.length; i++) {
@@ -175,7 +177,7 @@ final class RouteSheet {
         }
 
         /** Whether the head already has this value or {@code Vary: *}. */
-        boolean isSaid(byte[] buffer, HeaderTable fields) {
+        boolean isPresent(byte[] buffer, HeaderTable fields) {
             for (int field = 0; field < fields.count(); field++) {
                 if (VARY.matches(buffer, fields.nameStart(field), fields.nameEnd(field))
                         && names(buffer, fields.valueStart(field), fields.valueEnd(field))) {
@@ -186,7 +188,7 @@ final class RouteSheet {
         }
 
         /** Whether the CRLF-terminated lines already have this value. */
-        boolean isSaid(byte[] lines, int length) {
+        boolean isPresent(byte[] lines, int length) {
             int start = 0;
             for (int at = 0; at < length; at++) {
                 if (lines[at] == '\n') {

@@ -80,7 +80,7 @@ final class Serving {
         exchange.client().sendHead(head, framing, first, 0, first.readableBytes(), position == end);
         sending = false;
         first.release();
-        goOn();
+        resume();
     }
 
     /** The next available contiguous bytes; may be empty. */
@@ -98,7 +98,7 @@ final class Serving {
         return bytes;
     }
 
-    void goOn() {
+    void resume() {
         if (sending || !active) {
             return;
         }
@@ -113,11 +113,11 @@ final class Serving {
         }
         if (position == end) {
             clear();
-            exchange.end(exchange.keeps(), !exchange.bodyReader().ended());
+            exchange.end(exchange.keepAlive(), !exchange.bodyReader().ended());
             return;
         }
         ClientStream client = exchange.client();
-        client.setDeadline(System.nanoTime() + client.terms().bodyNanos());
+        client.setDeadline(System.nanoTime() + client.settings().bodyNanos());
         if (!more) {
             awaitMore();
         }
@@ -141,13 +141,13 @@ final class Serving {
         }
         if (source.isAborted() && !source.from(position, 1).hasRemaining() && !source.tryResume(exchange)) {
             clear();
-            exchange.cutOff(GrpcCode.UNAVAILABLE, "The response was truncated");
+            exchange.abortResponse(GrpcCode.UNAVAILABLE, "The response was truncated");
             return;
         }
         long waiting = ++round;
         source.await(position, exchange.loop(), () -> {
             if (waiting == round) {
-                goOn();
+                resume();
             }
         });
     }

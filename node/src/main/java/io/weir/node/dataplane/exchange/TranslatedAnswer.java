@@ -70,13 +70,13 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
             to.onHead(answer, framing, in, start, length, ended);
             return;
         }
-        exchange.call.answered(answer);
+        exchange.call.onResponseHead(answer);
         if (framing == BodyReader.Framing.CHUNKED) {
             chunks = new BodyReader();
             chunks.beginChunks();
             chunks.keepTrailers();
         }
-        chain.tellHead(answer);
+        chain.deliverHead(answer);
         ParsedResponse said = head;
         if (said != null && isUntouched(answer, said)) {
             untouched = true;
@@ -110,8 +110,8 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         if (untouched) {
             to.onTrailers(lines);
         } else {
-            isComplete(lines);
-            goOn();
+            onUpstreamComplete(lines);
+            resume();
         }
     }
 
@@ -119,14 +119,14 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         if (length > 0) {
             byte[] data = data(in, start, length);
             if (data.length > 0) {
-                chain.give(data);
+                chain.feed(data);
             }
         }
         if (ended) {
             BodyReader reader = chunks;
-            isComplete(reader == null ? Chunks.NO_TRAILERS : reader.trailers());
+            onUpstreamComplete(reader == null ? Chunks.NO_TRAILERS : reader.trailers());
         }
-        goOn();
+        resume();
     }
 
     private byte[] data(ByteBuf in, int start, int length) {
@@ -143,11 +143,11 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     }
 
     /** Called when the upstream response is complete and its connection is free for reuse. */
-    private void isComplete(byte[] lines) {
+    private void onUpstreamComplete(byte[] lines) {
         exchange.call.ended(lines);
         complete = true;
         to.backendIsDone();
-        chain.giveEnd(lines);
+        chain.feedEnd(lines);
     }
 
     /** Whether progress depends on asynchronous work rather than the upstream or client. */
@@ -156,30 +156,30 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     }
 
     /** Called when the client becomes writable. */
-    void goOn() {
+    void resume() {
         chain.run(null);
     }
 
     @Override
     public boolean takesMore() {
-        return !begun || to.takesMore();
+        return !begun || to.canReadMore();
     }
 
     @Override
-    public void relieve() {
+    public void flush() {
         if (partsLength >= PART) {
             pass();
         }
     }
 
     @Override
-    public void conclude() {
-        if (chain.isCut()) {
+    public void onIdle() {
+        if (chain.isAborted()) {
             giveUp();
             to.onFailure(Failure.MALFORMED);
             return;
         }
-        if (!complete && chain.isSaid()) {
+        if (!complete && chain.hasEndedOutput()) {
             giveUp();
         }
         if (head != null || partsLength > 0 || trailers != null) {
@@ -244,7 +244,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
         if (left >= 0) {
             left -= bytes.length;
             if (left < 0) {
-                chain.cut(null); // the excess would be parsed as the next response
+                chain.abort(null); // the excess would be parsed as the next response
             }
         }
         parts.add(bytes);
@@ -255,7 +255,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     @Override
     public void end(byte[] lines) {
         if (left > 0 || !begun && head == null) {
-            chain.cut(null);
+            chain.abort(null);
         }
         trailers = bodiless ? Chunks.NO_TRAILERS : lines;
     }

@@ -19,17 +19,17 @@ final class TranslatedBody implements TranslationChain.Outlet {
     /** Bytes passed on at a time. */
     static final int PART = 64 * 1024;
 
-    private final Taker taker;
+    private final Sink taker;
     private final TranslationChain chain;
     private final List<byte[]> parts = new ArrayList<>(2);
     private int partsLength;
     private boolean allGiven;
     private boolean complete;
-    private boolean said;
+    private boolean delivered;
 
     /** The consumer of the translated body. */
-    interface Taker {
-        /** Whether it accepts more now. If not, it calls {@link #goOn} once it does. */
+    interface Sink {
+        /** Whether it accepts more now. If not, it calls {@link #resume} once it does. */
         boolean takesMore();
 
         /** Receives an unframed part and takes ownership of the buffer. {@code last} ends the body. */
@@ -39,11 +39,11 @@ final class TranslatedBody implements TranslationChain.Outlet {
         void wantsMore();
 
         /** Translation failed. */
-        void refused(Problem problem);
+        void rejected(Problem problem);
     }
 
     /** @param translations the first receives the client's body */
-    TranslatedBody(Executor loop, List<Supplier<RequestTranslation>> translations, Taker taker) {
+    TranslatedBody(Executor loop, List<Supplier<RequestTranslation>> translations, Sink taker) {
         this.taker = taker;
         List<Supplier<RequestTranslation>> fromTaker = new ArrayList<>(translations.size());
         for (int i = translations.size() - 1; i >= 0; i--) {
@@ -52,33 +52,33 @@ final class TranslatedBody implements TranslationChain.Outlet {
         chain = new TranslationChain(loop, this, fromTaker);
     }
 
-    /** Whether {@link #give} may be called. */
-    boolean isHungry() {
+    /** Whether {@link #feed} may be called. */
+    boolean needsInput() {
         return !allGiven && !chain.hasWork();
     }
 
     /** Supplies unframed client data. {@code last} ends the body. */
-    void give(ByteBuf data, boolean last) {
+    void feed(ByteBuf data, boolean last) {
         if (data.isReadable()) {
             byte[] bytes = new byte[data.readableBytes()];
             data.readBytes(bytes);
-            chain.give(bytes);
+            chain.feed(bytes);
         }
         if (last) {
             allGiven = true;
-            chain.giveEnd(Chunks.NO_TRAILERS);
+            chain.feedEnd(Chunks.NO_TRAILERS);
         }
-        goOn();
+        resume();
     }
 
     /** Called when the consumer accepts data again. */
-    void goOn() {
+    void resume() {
         chain.run(null);
     }
 
     /** Whether all output has been delivered. */
-    boolean isSaid() {
-        return said;
+    boolean isDelivered() {
+        return delivered;
     }
 
     /** Whether progress depends only on asynchronous work. */
@@ -113,24 +113,24 @@ final class TranslatedBody implements TranslationChain.Outlet {
     }
 
     @Override
-    public void relieve() {
+    public void flush() {
         if (partsLength >= PART) {
             pass(false);
         }
     }
 
     @Override
-    public void conclude() {
-        if (chain.isCut()) {
+    public void onIdle() {
+        if (chain.isAborted()) {
             Problem problem = chain.refusal();
-            taker.refused(problem == null ? Problems.INTERNAL : problem);
+            taker.rejected(problem == null ? Problems.INTERNAL : problem);
             return;
         }
-        if (taker.takesMore() && !said && (partsLength > 0 || complete)) {
-            said = complete;
+        if (taker.takesMore() && !delivered && (partsLength > 0 || complete)) {
+            delivered = complete;
             pass(complete);
         }
-        if (!chain.isClosed() && isHungry()) {
+        if (!chain.isClosed() && needsInput()) {
             taker.wantsMore();
         }
     }

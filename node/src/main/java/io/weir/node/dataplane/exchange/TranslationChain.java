@@ -18,7 +18,7 @@ final class TranslationChain {
     private static final Logger LOG = LoggerFactory.getLogger(TranslationChain.class);
 
     /** The time slice, after which the chain yields the event loop. */
-    private static final long TURN_NANOS = 1_000_000;
+    private static final long TIME_SLICE_NANOS = 1_000_000;
 
     private final Executor loop;
     private final Outlet outlet;
@@ -29,7 +29,7 @@ final class TranslationChain {
     private @Nullable Problem refusal;
     private boolean running;
     private boolean scheduled;
-    private boolean cut;
+    private boolean abort;
     private boolean closed;
 
     /** The consumer of the output. */
@@ -45,10 +45,10 @@ final class TranslationChain {
         void end(byte[] trailers);
 
         /** Called after each step, to flush output if much has accumulated. */
-        void relieve();
+        void flush();
 
         /** Called when no more progress is possible for now. */
-        void conclude();
+        void onIdle();
     }
 
     /** @param translations the first is nearest to the outlet */
@@ -75,10 +75,10 @@ final class TranslationChain {
     }
 
     /** Delivers a response head immediately, without running the chain further. */
-    void tellHead(ParsedResponse head) {
+    void deliverHead(ParsedResponse head) {
         running = true;
         try {
-            stages[stages.length - 1].tellHead(head);
+            stages[stages.length - 1].deliverHead(head);
         } catch (RuntimeException e) {
             failed(e);
         }
@@ -86,13 +86,13 @@ final class TranslationChain {
     }
 
     /** Queues body data; call {@link #run} afterwards. */
-    void give(byte[] data) {
-        stages[stages.length - 1].give(data);
+    void feed(byte[] data) {
+        stages[stages.length - 1].feed(data);
     }
 
     /** Queues the end of the body. */
-    void giveEnd(byte[] trailers) {
-        stages[stages.length - 1].giveEnd(trailers);
+    void feedEnd(byte[] trailers) {
+        stages[stages.length - 1].feedEnd(trailers);
     }
 
     /** Runs {@code first}, then the translations as far as possible. */
@@ -113,19 +113,19 @@ final class TranslationChain {
         }
         running = false;
         if (!closed) {
-            outlet.conclude();
+            outlet.onIdle();
         }
     }
 
     private void failed(RuntimeException e) {
         LOG.error("a translation of a body failed", e);
-        cut = true;
+        abort = true;
     }
 
     private void translate() {
-        long until = System.nanoTime() + TURN_NANOS;
-        while (!closed && !cut && outlet.takesMore() && step()) {
-            outlet.relieve();
+        long until = System.nanoTime() + TIME_SLICE_NANOS;
+        while (!closed && !abort && outlet.takesMore() && step()) {
+            outlet.flush();
             if (System.nanoTime() - until > 0 && hasWork()) {
                 scheduled = true;
                 loop.execute(this::nextTurn);
@@ -173,7 +173,7 @@ final class TranslationChain {
     }
 
     /** Whether a stage has ended its output, so that the remaining input is not needed. */
-    boolean isSaid() {
+    boolean hasEndedOutput() {
         for (TranslationStage stage : stages) {
             if (stage.isOver()) {
                 return true;
@@ -189,17 +189,17 @@ final class TranslationChain {
                 return false;
             }
         }
-        return !cut;
+        return !abort;
     }
 
     /** Aborts the body. */
-    void cut(@Nullable Problem problem) {
-        cut = true;
+    void abort(@Nullable Problem problem) {
+        abort = true;
         refusal = refusal == null ? problem : refusal;
     }
 
-    boolean isCut() {
-        return cut;
+    boolean isAborted() {
+        return abort;
     }
 
     /** The reason for aborting, if one was given. */

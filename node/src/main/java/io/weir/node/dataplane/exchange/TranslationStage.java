@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.exchange.AnswerWriter.Reasons;
+import io.weir.node.dataplane.exchange.AnswerWriter.ReasonPhrases;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BodyTranslation;
 import io.weir.policy.api.RequestTranslation;
@@ -20,9 +20,9 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     private final @Nullable TranslationStage next;
 
     private final ArrayDeque<byte[]> data = new ArrayDeque<>(2);
-    private final ParsedResponse said = new ParsedResponse();
+    private final ParsedResponse outputHead = new ParsedResponse();
     private byte @Nullable [] trailers;
-    private boolean endTold;
+    private boolean endDelivered;
     private boolean busy;
     private boolean waits;
     private boolean over;
@@ -38,13 +38,13 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     }
 
     /** Delivers the response head immediately, since nothing can be queued before it. */
-    void tellHead(ParsedResponse head) {
+    void deliverHead(ParsedResponse head) {
         busy = true;
         ((AnswerTranslation) translation).onHead(head, this);
     }
 
     /** Queues input. */
-    void give(byte[] bytes) {
+    void feed(byte[] bytes) {
         if (passThrough) {
             body(bytes);
         } else if (!over) {
@@ -53,7 +53,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     }
 
     /** Queues the end of input. */
-    void giveEnd(byte[] lines) {
+    void feedEnd(byte[] lines) {
         if (passThrough) {
             end(lines);
         } else {
@@ -78,7 +78,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
 
     /** Whether {@link #step} has something to do. */
     boolean hasWork() {
-        return !over && !passThrough && (busy || waits || !data.isEmpty() || trailers != null && !endTold);
+        return !over && !passThrough && (busy || waits || !data.isEmpty() || trailers != null && !endDelivered);
     }
 
     /** Delivers one input or continues the previous one. Returns false if there is nothing to do. */
@@ -88,7 +88,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         }
         if (busy) {
             busy = translation.processMore(this) && !over;
-            if (!busy && !waits && endTold && !over) {
+            if (!busy && !waits && endDelivered && !over) {
                 abort(); // the input has ended but the output has not
             }
             return true;
@@ -99,7 +99,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         if (more != null) {
             translation.onData(more, this);
         } else if (lines != null) {
-            endTold = true;
+            endDelivered = true;
             translation.onEnd(lines, this);
         }
         return true;
@@ -113,19 +113,20 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
 
     @Override
     public void head(int status, byte[] lines) {
-        byte[] first = ("HTTP/1.1 " + status + " " + Reasons.of(status) + "\r\n").getBytes(StandardCharsets.US_ASCII);
+        byte[] first =
+                ("HTTP/1.1 " + status + " " + ReasonPhrases.of(status) + "\r\n").getBytes(StandardCharsets.US_ASCII);
         byte[] all = new byte[first.length + lines.length + 2];
         System.arraycopy(first, 0, all, 0, first.length);
         System.arraycopy(lines, 0, all, first.length, lines.length);
         all[all.length - 2] = '\r';
         all[all.length - 1] = '\n';
         TranslationStage to = next;
-        if (said.parse(all, all.length) != all.length) {
+        if (outputHead.parse(all, all.length) != all.length) {
             abort();
         } else if (to == null) {
-            chain.outlet().head(said);
+            chain.outlet().head(outputHead);
         } else {
-            to.tellHead(said);
+            to.deliverHead(outputHead);
         }
     }
 
@@ -151,7 +152,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         if (to == null) {
             chain.outlet().body(bytes);
         } else {
-            to.give(bytes);
+            to.feed(bytes);
         }
     }
 
@@ -166,7 +167,7 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
         if (to == null) {
             chain.outlet().end(lines);
         } else {
-            to.giveEnd(lines);
+            to.feedEnd(lines);
         }
     }
 
@@ -185,13 +186,13 @@ final class TranslationStage implements AnswerTranslation.Answer, RequestTransla
     public void abort() {
         over = true;
         data.clear();
-        chain.cut(null);
+        chain.abort(null);
     }
 
     @Override
     public void reject(Problem problem) {
         over = true;
         data.clear();
-        chain.cut(problem);
+        chain.abort(problem);
     }
 }

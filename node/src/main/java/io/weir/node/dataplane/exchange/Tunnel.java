@@ -27,13 +27,13 @@ final class Tunnel {
     private final UpstreamStream backend;
     private final long idleNanos;
     private final long lastNanos;
-    private final Way toBackend = new Way();
-    private final Way toClient = new Way();
+    private final Direction toBackend = new Direction();
+    private final Direction toClient = new Direction();
     private byte code = GOING_AWAY;
     private boolean leaving;
     private boolean over;
 
-    private static final class Way {
+    private static final class Direction {
         final WebSocketFrameScanner frames = new WebSocketFrameScanner();
         /** The gateway has sent Close; further data is dropped. */
         boolean cut;
@@ -61,7 +61,7 @@ final class Tunnel {
             fromBackend(in, start, length, false);
         }
         if (draining) {
-            leave();
+            startClose();
         }
         exchange.client().resume();
     }
@@ -91,7 +91,7 @@ final class Tunnel {
             backend.send(in.retainedSlice(start, passed), false);
         }
         if (toBackend.cutsNow) {
-            sayGoodbyeToBackend();
+            sendCloseToBackend();
         }
         toBackend.ended = body.ended();
         if (toBackend.ended) {
@@ -109,7 +109,7 @@ final class Tunnel {
             exchange.client().sendPart(in, start, passed, false);
         }
         if (toClient.cutsNow) {
-            sayGoodbyeToClient();
+            sendCloseToClient();
         }
         if (ended && !toClient.ended) {
             toClient.ended = true;
@@ -119,7 +119,7 @@ final class Tunnel {
     }
 
     /** Scans all the bytes and returns how many to forward. */
-    private int pass(Way way, ByteBuf in, int start, int end) {
+    private int pass(Direction way, ByteBuf in, int start, int end) {
         WebSocketFrameScanner frames = way.frames;
         if (!leaving || way.cut || frames.closed()) {
             frames.follow(in, start, end);
@@ -148,38 +148,38 @@ final class Tunnel {
     }
 
     /** Closes because the client's credential is no longer valid. */
-    void refuse() {
+    void closeForPolicy() {
         code = POLICY_VIOLATION;
-        leave();
+        startClose();
     }
 
     /** Sends Close to both sides at the next frame boundary, on drain or timeout. */
-    void leave() {
+    void startClose() {
         if (leaving) {
             return;
         }
         leaving = true;
         exchange.client().setDeadline(System.nanoTime() + CLOSING_NANOS);
         if (isBetweenFrames(toClient)) {
-            sayGoodbyeToClient();
+            sendCloseToClient();
         }
         if (isBetweenFrames(toBackend)) {
-            sayGoodbyeToBackend();
+            sendCloseToBackend();
         }
     }
 
-    private static boolean isBetweenFrames(Way way) {
+    private static boolean isBetweenFrames(Direction way) {
         return !way.ended && !way.frames.closed() && way.frames.atBoundary();
     }
 
-    private void sayGoodbyeToClient() {
+    private void sendCloseToClient() {
         toClient.cut = true;
         toClient.cutsNow = false;
         ByteBuf frame = Unpooled.wrappedBuffer(new byte[] {CLOSE, 2, 0x03, code});
         exchange.client().sendPart(frame, 0, frame.readableBytes(), false);
     }
 
-    private void sayGoodbyeToBackend() {
+    private void sendCloseToBackend() {
         toBackend.cut = true;
         toBackend.cutsNow = false;
         // Frames to servers must be masked. A zero mask suffices for this fixed payload.
@@ -195,7 +195,7 @@ final class Tunnel {
         if (leaving || toBackend.ended || toClient.ended) {
             finish();
         } else {
-            leave();
+            startClose();
         }
     }
 
@@ -209,7 +209,7 @@ final class Tunnel {
     }
 
     /** Detaches the tunnel from its exchange. */
-    void isOver() {
+    void detach() {
         over = true;
     }
 

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Sends a request body upstream (streamed, buffered or translated) and replays it on retries. One exchange at a time;
  * confined to its loop.
  */
-final class Upload implements TranslatedBody.Taker {
+final class Upload implements TranslatedBody.Sink {
     private final Exchange exchange;
     private final Forwarding forwarding;
-    private final Replay replay = new Replay();
-    private final RequestStream stream = new RequestStream();
+    private final ReplayBuffer replay = new ReplayBuffer();
+    private final RequestBodyEncoder stream = new RequestBodyEncoder();
     private @Nullable TranslatedBody translated;
     private boolean sent;
 
@@ -80,12 +80,13 @@ final class Upload implements TranslatedBody.Taker {
     void start() {
         replay.sendAgain(stream);
         TranslatedBody translation = translated;
-        if (translation == null ? exchange.bodyReader().ended() : translation.isSaid()) {
+        if (translation == null ? exchange.bodyReader().ended() : translation.isDelivered()) {
             end();
         } else {
-            forwarding.setDeadline(System.nanoTime() + exchange.client().terms().bodyNanos());
+            forwarding.setDeadline(
+                    System.nanoTime() + exchange.client().settings().bodyNanos());
             exchange.sendContinue();
-            goOn();
+            resume();
         }
     }
 
@@ -104,12 +105,12 @@ final class Upload implements TranslatedBody.Taker {
     }
 
     /** Called when the upstream becomes writable. */
-    void goOn() {
+    void resume() {
         TranslatedBody translation = translated;
         if (translation == null) {
             exchange.client().resume();
         } else {
-            translation.goOn();
+            translation.resume();
         }
     }
 
@@ -119,7 +120,7 @@ final class Upload implements TranslatedBody.Taker {
             return;
         }
         TranslatedBody translation = translated;
-        if (translation != null && !translation.isHungry()) {
+        if (translation != null && !translation.needsInput()) {
             return;
         }
         BodyReader body = exchange.bodyReader();
@@ -135,7 +136,7 @@ final class Upload implements TranslatedBody.Taker {
         boolean ended = body.ended();
         if (translation != null) {
             forwarding.awaitMoreOfBody();
-            translation.give(plain == null ? in.slice(start, length) : plain, ended);
+            translation.feed(plain == null ? in.slice(start, length) : plain, ended);
         } else if (length > 0 || ended) {
             send(in.retainedSlice(start, length), ended, body.trailers());
         } else {
@@ -169,7 +170,7 @@ final class Upload implements TranslatedBody.Taker {
     }
 
     @Override
-    public void refused(Problem problem) {
+    public void rejected(Problem problem) {
         forwarding.rejectBody(problem);
     }
 
@@ -200,7 +201,7 @@ final class Upload implements TranslatedBody.Taker {
     }
 
     /** Retains the sent part of a request body for retries, as long as it is small. One exchange. */
-    private static final class Replay {
+    private static final class ReplayBuffer {
         private static final int MAX = 64 * 1024;
 
         private final List<ByteBuf> parts = new ArrayList<>(2);
@@ -236,7 +237,7 @@ final class Upload implements TranslatedBody.Taker {
             whole = false;
         }
 
-        void sendAgain(RequestStream stream) {
+        void sendAgain(RequestBodyEncoder stream) {
             for (ByteBuf part : parts) {
                 stream.part(part.retainedDuplicate(), false, Chunks.NO_TRAILERS);
             }
@@ -259,7 +260,7 @@ final class Upload implements TranslatedBody.Taker {
     }
 
     /** Sends a request body in the framing that the upstream requires. One attempt at a time. */
-    private static final class RequestStream {
+    private static final class RequestBodyEncoder {
         private @Nullable UpstreamStream stream;
         private Form form = Form.AS_IS;
         private boolean chunked;

@@ -66,7 +66,7 @@ final class AnswerStream {
                 || framing == Framing.CLOSE
                 || framing == Framing.FRAMES && head.headers().contentLength() < 0 && !tunnel;
         form = !open ? Form.AS_IS : form(framing, http10);
-        exchange.settle(!(open && http10));
+        exchange.decideKeepAlive(!(open && http10));
         if (form == Form.UNCHUNK) {
             chunks = new BodyReader();
             chunks.beginResponse(head.headers(), false);

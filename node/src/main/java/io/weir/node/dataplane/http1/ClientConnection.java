@@ -21,7 +21,7 @@ import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
 import io.weir.node.dataplane.exchange.Peer;
-import io.weir.node.dataplane.exchange.Peer.PeerView;
+import io.weir.node.dataplane.exchange.Peer.PeerResolver;
 import io.weir.node.dataplane.http2.Http2ClientConnection;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBytes;
@@ -60,7 +60,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         }
     };
     private @Nullable Channel channel;
-    private final PeerView peer;
+    private final PeerResolver peer;
     private final Introduction introduction;
     private final RequestsIn requests = new RequestsIn(this);
     private final AnswerStream answer = new AnswerStream(this);
@@ -76,7 +76,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         this.loop = traffic.loop();
         this.gate = gate;
         this.tls = tls;
-        this.peer = new PeerView(gate, tls != null);
+        this.peer = new PeerResolver(gate, tls != null);
         this.introduction = new Introduction(this, tls);
     }
 
@@ -88,7 +88,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         traffic.opened(this);
         counted = gate.enter();
         setDeadline(System.nanoTime()
-                + (tls == null ? gate.terms().idleNanos() : gate.terms().headNanos()));
+                + (tls == null ? gate.settings().idleNanos() : gate.settings().headNanos()));
         if (!counted) {
             loop.recorder().connectionRefused(gate.name(), ConnectionRefusal.CONNECTIONS);
             gate.leave(); // a rejected connection must not occupy a slot
@@ -153,7 +153,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         if (current == null) {
             current = traffic.begin(this);
             exchange = current;
-            setDeadline(System.nanoTime() + gate.terms().headNanos());
+            setDeadline(System.nanoTime() + gate.settings().headNanos());
         }
         return current;
     }
@@ -184,7 +184,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
             closeAfterAnswer(false);
             return;
         }
-        setDeadline(System.nanoTime() + gate.terms().idleNanos());
+        setDeadline(System.nanoTime() + gate.settings().idleNanos());
         if (!requests.isEmpty()) {
             requests.feed();
         }
@@ -261,8 +261,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     @Override
-    public ListenerGate.Terms terms() {
-        return gate.terms();
+    public ListenerGate.Settings settings() {
+        return gate.settings();
     }
 
     private ChannelHandlerContext context() {
@@ -322,7 +322,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     @Override
-    public void sendOwn(HeadBytes head, byte[] content, int length) {
+    public void sendLocal(HeadBytes head, byte[] content, int length) {
         answer.own(head, content, length);
     }
 

@@ -25,7 +25,7 @@ final class Introduction {
     }
 
     private boolean speaks(String protocol) {
-        return connection.terms().protocols().contains(protocol);
+        return connection.settings().protocols().contains(protocol);
     }
 
     /** Rejects a connection that exceeds the limit. */
@@ -33,7 +33,7 @@ final class Introduction {
         if (tls != null) {
             connection.abort(); // an error response is not worth a handshake
         } else if (speaks("http/1.1")) {
-            connection.currentExchange().refuse(Exchange.TOO_MANY_CONNECTIONS);
+            connection.currentExchange().reject(Exchange.TOO_MANY_CONNECTIONS);
         } else {
             connection.speakHttp2().refuse();
         }
@@ -49,7 +49,7 @@ final class Introduction {
         if (preface == Preface.UNDECIDED) {
             if (!begun) { // the timeout starts at the first byte
                 begun = true;
-                connection.setDeadline(System.nanoTime() + connection.terms().headNanos());
+                connection.setDeadline(System.nanoTime() + connection.settings().headNanos());
             }
             return false;
         }
@@ -59,7 +59,7 @@ final class Introduction {
             return false;
         }
         if (!speaks("http/1.1")) {
-            connection.currentExchange().refuse(Exchange.HTTP2_ONLY);
+            connection.currentExchange().reject(Exchange.HTTP2_ONLY);
         }
         return true;
     }
@@ -76,7 +76,7 @@ final class Introduction {
         } else if (known.isHttp2()) {
             connection.speakHttp2();
         } else {
-            connection.setDeadline(System.nanoTime() + connection.terms().idleNanos());
+            connection.setDeadline(System.nanoTime() + connection.settings().idleNanos());
         }
     }
 }

@@ -22,7 +22,7 @@ import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
 import io.weir.node.dataplane.exchange.Peer;
-import io.weir.node.dataplane.exchange.Peer.PeerView;
+import io.weir.node.dataplane.exchange.Peer.PeerResolver;
 import io.weir.node.dataplane.http2.Calm.FrameWatch;
 import io.weir.node.dataplane.http2.Lifetime.HeadClock;
 import io.weir.node.dataplane.http2.Wire.StreamsClosed;
@@ -45,7 +45,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private final Loop loop;
     private final ListenerGate gate;
     private final @Nullable TlsConnection tls;
-    private final PeerView peer;
+    private final PeerResolver peer;
     private final boolean counted;
     private final Wire wire;
     private final Runnable flush = this::flushNow;
@@ -66,7 +66,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             ListenerGate gate,
             @Nullable TlsConnection tls) {
         Http2ClientConnection connection =
-                new Http2ClientConnection(traffic, gate, tls, counted, Wire.of(traffic, gate.terms()));
+                new Http2ClientConnection(traffic, gate, tls, counted, Wire.of(traffic, gate.settings()));
         traffic.handedOver(before, connection);
         traffic.loop().recorder().http2Connection(true);
         return connection;
@@ -83,7 +83,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         this.errors = new StreamErrors(this, wire, calm);
         this.lifetime = new Lifetime(this, loop.timer());
         this.counted = counted;
-        this.peer = new PeerView(gate, tls != null);
+        this.peer = new PeerResolver(gate, tls != null);
         wire.decoder().frameListener(new FramesIn(this, wire));
         wire.connection().addListener(new StreamsClosed(this, wire));
         gracefulShutdownTimeoutMillis(TimeUnit.NANOSECONDS.toMillis(LingeringClose.NANOS));
@@ -94,7 +94,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         context = newContext;
         super.handlerAdded(newContext); // sends the settings
         widen(connection().connectionStream(), Wire.CONNECTION_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
-        lifetime.setDeadline(gate.terms().headNanos());
+        lifetime.setDeadline(gate.settings().headNanos());
         flushSoon();
         if (traffic.draining()) {
             drain();
@@ -173,7 +173,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             flushSoon();
             lifetime.watchIdle();
         } else if (!closing) {
-            lifetime.setDeadline(gate.terms().bodyNanos());
+            lifetime.setDeadline(gate.settings().bodyNanos());
         }
     }
 
@@ -378,8 +378,8 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return context().alloc();
     }
 
-    ListenerGate.Terms terms() {
-        return gate.terms();
+    ListenerGate.Settings terms() {
+        return gate.settings();
     }
 
     Peer peer() {

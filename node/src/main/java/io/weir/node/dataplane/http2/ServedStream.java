@@ -64,7 +64,7 @@ final class ServedStream extends Timed implements ClientStream {
         request.begin(whole);
         Exchange begun = connection.traffic().begin(this);
         exchange = begun;
-        setDeadline(System.nanoTime() + terms().headNanos());
+        setDeadline(System.nanoTime() + settings().headNanos());
         begun.onBytes(head);
         head.release();
     }
@@ -115,7 +115,7 @@ final class ServedStream extends Timed implements ClientStream {
     }
 
     @Override
-    public void sendOwn(HeadBytes head, byte[] content, int length) {
+    public void sendLocal(HeadBytes head, byte[] content, int length) {
         answer.own(head, Unpooled.wrappedBuffer(content), length);
     }
 
@@ -123,7 +123,7 @@ final class ServedStream extends Timed implements ClientStream {
     public void sendHead(ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
         Exchange current = exchange;
         if (current != null) {
-            current.settle(true);
+            current.decideKeepAlive(true);
             HeadBytes lines = current.headBytes();
             AnswerWriter.write(lines, head, false, current);
             tunnel = head.status() == 101;
@@ -175,7 +175,7 @@ final class ServedStream extends Timed implements ClientStream {
     /** Applies the body idle timeout to the remaining output. */
     private void watchRest() {
         sentBefore = out.sent;
-        setDeadline(System.nanoTime() + terms().bodyNanos());
+        setDeadline(System.nanoTime() + settings().bodyNanos());
     }
 
     /** RFC 9113 §8.1: once the response is complete, the client may stop sending the request. */
@@ -203,7 +203,7 @@ final class ServedStream extends Timed implements ClientStream {
     void refuse(Problem problem) {
         Exchange begun = connection.traffic().begin(this);
         exchange = begun;
-        begun.refuse(problem);
+        begun.reject(problem);
     }
 
     /** Called when the end of the response has been written. */
@@ -283,7 +283,7 @@ final class ServedStream extends Timed implements ClientStream {
     }
 
     @Override
-    public ListenerGate.Terms terms() {
+    public ListenerGate.Settings settings() {
         return connection.terms();
     }
 

@@ -46,7 +46,7 @@ record Wire(
     /** RFC 8441 §3. */
     private static final char ENABLE_CONNECT_PROTOCOL = 8;
 
-    static Wire of(LoopTraffic traffic, ListenerGate.Terms terms) {
+    static Wire of(LoopTraffic traffic, ListenerGate.Settings terms) {
         DefaultHttp2Connection connection = new DefaultHttp2Connection(true);
         connection.remote().maxActiveStreams(terms.streams());
         Http2Connection.PropertyKey key = connection.newKey();
@@ -70,7 +70,7 @@ record Wire(
         return new Wire(connection, key, flow, decoder, encoder, fields, settings(terms));
     }
 
-    private static Http2Settings settings(ListenerGate.Terms terms) {
+    private static Http2Settings settings(ListenerGate.Settings terms) {
         Http2Settings settings =
                 new Http2Settings().maxConcurrentStreams(terms.streams()).maxHeaderListSize(terms.headBytes());
         settings.put(Urgency.NO_RFC7540_PRIORITIES, Long.valueOf(1));

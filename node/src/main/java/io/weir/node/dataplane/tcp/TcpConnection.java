@@ -70,7 +70,7 @@ public final class TcpConnection implements OpenConnection {
 
     /**
      * @param tls the TLS terminated here; null for passthrough
-     * @param proxied whether to wait for the PROXY header, signalled by {@link AnnouncedPeer.Told}
+     * @param proxied whether to wait for the PROXY header, signalled by {@link AnnouncedPeer.HeaderRead}
      */
     public TcpConnection(LoopTraffic traffic, ListenerGate gate, @Nullable TlsConnection tls, boolean proxied) {
         this.traffic = traffic;
@@ -99,7 +99,7 @@ public final class TcpConnection implements OpenConnection {
         summary.begin(peer.getAddress());
         counted = gate.enter();
         if (counted) {
-            setDeadline(System.nanoTime() + gate.terms().headNanos());
+            setDeadline(System.nanoTime() + gate.settings().headNanos());
             if (!proxied) {
                 start();
             }

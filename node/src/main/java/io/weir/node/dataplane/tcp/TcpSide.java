@@ -209,7 +209,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
             inputEnded(false);
         } else if (event instanceof SslCloseCompletionEvent end && end.isSuccess()) {
             inputEnded(true);
-        } else if (event == AnnouncedPeer.Told.TOLD) {
+        } else if (event == AnnouncedPeer.HeaderRead.TOLD) {
             connection.onTold();
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             connection.onHandshake(this, handshake);

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.exchange.ListenerGate.Trust;
+import io.weir.node.dataplane.exchange.ListenerGate.TrustedProxies;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;
@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whose word counts, and who a client is behind those. */
 final class ForwardedChainTest {
-    private static final Trust TRUST = new Trust(List.of("10.0.0.0/8", "192.168.1.16/28", "fd00::/8", "::1"));
+    private static final TrustedProxies TRUST =
+            new TrustedProxies(List.of("10.0.0.0/8", "192.168.1.16/28", "fd00::/8", "::1"));
 
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource(
@@ -44,7 +45,7 @@ final class ForwardedChainTest {
     })
     void theWidestAndTheNarrowestNetworksCount(String network, String address, boolean trusted)
             throws UnknownHostException {
-        assertThat(new Trust(List.of(network))
+        assertThat(new TrustedProxies(List.of(network))
                         .trusts(InetAddress.getByName(address).getAddress()))
                 .isEqualTo(trusted);
     }

@@ -63,7 +63,7 @@ final class GrpcCallTest {
     })
     void itIsKnownHowACallEnded(String field, String trailers, GrpcCode expected, String reason) {
         call.begin(request("POST", "content-type: application/grpc"), NOW);
-        call.answered(response("content-type: application/grpc\r\n" + field));
+        call.onResponseHead(response("content-type: application/grpc\r\n" + field));
         call.ended(trailers.replace("|", "\r\n").getBytes(StandardCharsets.US_ASCII));
         assertThat(call.code()).as(reason).isEqualTo(expected);
     }
@@ -71,9 +71,9 @@ final class GrpcCallTest {
     @Test
     void whatIsNoCallHasNoCode() {
         call.begin(request("POST", "content-type: text/plain"), NOW);
-        call.answered(response("grpc-status: 14"));
+        call.onResponseHead(response("grpc-status: 14"));
         assertThat(call.code()).isNull();
-        assertThat(call.isAnswering()).isFalse();
+        assertThat(call.isResponding()).isFalse();
     }
 
     @ParameterizedTest(name = "{0}: {1}")

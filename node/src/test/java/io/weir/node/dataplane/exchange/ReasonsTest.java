@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.exchange.AnswerWriter.Reasons;
+import io.weir.node.dataplane.exchange.AnswerWriter.ReasonPhrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +25,7 @@ final class ReasonsTest {
             }
         }
         assertThat(statuses).contains(400, 415, 505);
-        assertThat(statuses).allSatisfy(status -> assertThat(Reasons.of(status)).isNotEmpty());
+        assertThat(statuses)
+                .allSatisfy(status -> assertThat(ReasonPhrases.of(status)).isNotEmpty());
     }
 }
