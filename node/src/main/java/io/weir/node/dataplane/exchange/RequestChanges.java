@@ -150,7 +150,7 @@ final class RequestChanges implements UpstreamRequest {
                 return field.value();
             }
         }
-        String added = AddedLines.find(requestLines, name);
+        String added = AddedHeaderLines.find(requestLines, name);
         return added == null ? clientHeader(name) : added;
     }
 
@@ -168,7 +168,7 @@ final class RequestChanges implements UpstreamRequest {
     @Override
     public void removeHeader(HeaderName name) {
         removeClientHeader(name);
-        AddedLines.drop(requestLines, name);
+        AddedHeaderLines.drop(requestLines, name);
         withheld |= ClientFields.bit(name);
     }
 
@@ -208,7 +208,7 @@ final class RequestChanges implements UpstreamRequest {
         HeaderName[] edited = exchange.sheet().requestRemoved();
         for (int i = 0; i < edited.length; i++) {
             HeaderName name = edited[i];
-            AddedLines.drop(requestLines, name);
+            AddedHeaderLines.drop(requestLines, name);
             if (!setHeaders.isEmpty()) {
                 setHeaders.removeIf(field -> field.name().equals(name));
             }

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Searches the header lines that filters added to a request: immutable blocks of {@code Name: value\r\n}. */
-final class AddedLines {
-    private AddedLines() {}
+final class AddedHeaderLines {
+    private AddedHeaderLines() {}
 
     /** The header's values joined by commas, or null if absent. */
     static @Nullable String find(List<byte[]> blocks, HeaderName name) {
