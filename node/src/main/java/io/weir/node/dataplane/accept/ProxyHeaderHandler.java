@@ -6,8 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
-import io.weir.node.dataplane.exchange.AnnouncedPeer;
 import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
@@ -71,7 +71,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
 
     private void take(ChannelHandlerContext own, ProxyHeader header) {
         if (header.namesClient()) {
-            AnnouncedPeer peer = new AnnouncedPeer(
+            ProxiedAddresses peer = new ProxiedAddresses(
                     address(header.source(), header.sourcePort()),
                     address(header.destination(), header.destinationPort()));
             ConnectionRefusal refusal =
@@ -85,7 +85,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
         done = true;
         ByteBuf rest = held;
         held = null;
-        own.fireUserEventTriggered(AnnouncedPeer.HeaderRead.TOLD);
+        own.fireUserEventTriggered(ProxiedAddresses.HeaderRead.TOLD);
         if (rest != null && rest.isReadable()) {
             own.fireChannelRead(rest);
             own.fireChannelReadComplete();

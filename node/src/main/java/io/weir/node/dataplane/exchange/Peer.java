@@ -45,7 +45,7 @@ public record Peer(byte[] address, byte[] text, boolean trusted, boolean secure)
         }
 
         private static InetAddress address(Channel channel) {
-            if (AnnouncedPeer.client(channel) instanceof InetSocketAddress client) {
+            if (ProxiedAddresses.client(channel) instanceof InetSocketAddress client) {
                 return client.getAddress();
             }
             throw new IllegalStateException("the connection is gone");

@@ -11,8 +11,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Upstream.ProxyProtocol;
 import io.weir.config.model.Upstream.Retry;
-import io.weir.node.dataplane.exchange.AnnouncedPeer;
 import io.weir.node.dataplane.exchange.LoopTraffic;
+import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
@@ -257,8 +257,8 @@ final class TcpAttempts {
         static byte[] of(UpstreamPlan upstream, Channel client, String serverName) {
             ProxyProtocol version = upstream.model().proxyProtocol().orElse(null);
             if (version != null
-                    && AnnouncedPeer.client(client) instanceof InetSocketAddress from
-                    && AnnouncedPeer.server(client) instanceof InetSocketAddress to) {
+                    && ProxiedAddresses.client(client) instanceof InetSocketAddress from
+                    && ProxiedAddresses.server(client) instanceof InetSocketAddress to) {
                 ProxyHeader header = new ProxyHeader(
                         from.getAddress().getAddress(),
                         from.getPort(),

@@ -5,10 +5,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.weir.node.dataplane.exchange.AnnouncedPeer;
 import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
+import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
@@ -70,7 +70,7 @@ public final class TcpConnection implements OpenConnection {
 
     /**
      * @param tls the TLS terminated here; null for passthrough
-     * @param proxied whether to wait for the PROXY header, signalled by {@link AnnouncedPeer.HeaderRead}
+     * @param proxied whether to wait for the PROXY header, signalled by {@link ProxiedAddresses.HeaderRead}
      */
     public TcpConnection(LoopTraffic traffic, ListenerGate gate, @Nullable TlsConnection tls, boolean proxied) {
         this.traffic = traffic;
@@ -112,7 +112,7 @@ public final class TcpConnection implements OpenConnection {
 
     /** Called when the PROXY header has been read. */
     void onTold() {
-        if (phase == Phase.START && AnnouncedPeer.client(client.channel()) instanceof InetSocketAddress announced) {
+        if (phase == Phase.START && ProxiedAddresses.client(client.channel()) instanceof InetSocketAddress announced) {
             summary.isOf(announced.getAddress());
             start();
         }

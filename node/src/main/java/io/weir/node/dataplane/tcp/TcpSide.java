@@ -13,7 +13,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.weir.node.dataplane.exchange.AnnouncedPeer;
+import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.state.TcpRecord.TcpEnd;
 import org.jspecify.annotations.Nullable;
 
@@ -209,7 +209,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
             inputEnded(false);
         } else if (event instanceof SslCloseCompletionEvent end && end.isSuccess()) {
             inputEnded(true);
-        } else if (event == AnnouncedPeer.HeaderRead.TOLD) {
+        } else if (event == ProxiedAddresses.HeaderRead.TOLD) {
             connection.onTold();
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             connection.onHandshake(this, handshake);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param client used in place of the remote address
  * @param server the address the client connected to
  */
-public record AnnouncedPeer(InetSocketAddress client, InetSocketAddress server) {
-    private static final AttributeKey<AnnouncedPeer> KEY = AttributeKey.valueOf(AnnouncedPeer.class, "of");
+public record ProxiedAddresses(InetSocketAddress client, InetSocketAddress server) {
+    private static final AttributeKey<ProxiedAddresses> KEY = AttributeKey.valueOf(ProxiedAddresses.class, "of");
 
     /** The pipeline event fired once the header has been read, with or without addresses. */
     public enum HeaderRead {
@@ -26,19 +26,19 @@ public record AnnouncedPeer(InetSocketAddress client, InetSocketAddress server) 
     }
 
     /** Null if no addresses were announced. */
-    private static @Nullable AnnouncedPeer of(Channel channel) {
+    private static @Nullable ProxiedAddresses of(Channel channel) {
         return channel.hasAttr(KEY) ? channel.attr(KEY).get() : null;
     }
 
     /** The announced client address, or else the remote address; null if disconnected. */
     public static @Nullable SocketAddress client(Channel channel) {
-        AnnouncedPeer announced = of(channel);
+        ProxiedAddresses announced = of(channel);
         return announced == null ? channel.remoteAddress() : announced.client;
     }
 
     /** The announced server address, or else the local address; null if disconnected. */
     public static @Nullable SocketAddress server(Channel channel) {
-        AnnouncedPeer announced = of(channel);
+        ProxiedAddresses announced = of(channel);
         return announced == null ? channel.localAddress() : announced.server;
     }
 }
