@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.AnswerWriter.ReasonPhrases;
 import io.weir.node.dataplane.exchange.LoopTraffic.AcmeChallengeResponder;
 import io.weir.node.dataplane.exchange.Problems.ProblemBody;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestWriter.RepeatedHead;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -510,7 +510,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         keepAlive &= !unread || drained;
         record.status = newStatus;
         HeadBytes out = loop.headBytes();
-        AnswerWriter.writeLocal(out, newStatus, contentType, content.length, sheet, this, loop);
+        ResponseHeadWriter.writeLocal(out, newStatus, contentType, content.length, sheet, this, loop);
         boolean bodiless = request.method() == Method.HEAD || newStatus == 204 || newStatus == 304;
         int length = bodiless ? 0 : content.length;
         client().sendLocal(out, content, length);
@@ -731,14 +731,14 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         return keepAlive;
     }
 
-    AnswerWriter.Persistence persistence() {
+    ResponseHeadWriter.Persistence persistence() {
         if (phase == Phase.TUNNEL) {
-            return AnswerWriter.Persistence.UPGRADE;
+            return ResponseHeadWriter.Persistence.UPGRADE;
         }
         if (!keepAlive || traffic.draining()) {
-            return AnswerWriter.Persistence.CLOSE;
+            return ResponseHeadWriter.Persistence.CLOSE;
         }
-        return request.http10() ? AnswerWriter.Persistence.KEEP_ALIVE : AnswerWriter.Persistence.USUAL;
+        return request.http10() ? ResponseHeadWriter.Persistence.KEEP_ALIVE : ResponseHeadWriter.Persistence.USUAL;
     }
 
     RouteSheet sheet() {

@@ -2,9 +2,9 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.AnswerWriter.EventStream;
-import io.weir.node.dataplane.exchange.AnswerWriter.RelocatedHead;
 import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamState;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.AnswerSink;

@@ -124,7 +124,7 @@ final class ResponseChanges implements ClientResponse {
     @Override
     public void sendProcessing() {
         if ((exchange.phase() == Phase.DECIDE || exchange.phase() == Phase.AWAIT) && !exchange.request.http10()) {
-            exchange.client().sendInterim(AnswerWriter.PROCESSING);
+            exchange.client().sendInterim(ResponseHeadWriter.PROCESSING);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.exchange.AnswerWriter.ReasonPhrases;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BodyTranslation;
 import io.weir.policy.api.RequestTranslation;

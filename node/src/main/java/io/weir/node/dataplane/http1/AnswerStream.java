@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
-import io.weir.node.dataplane.exchange.AnswerWriter;
 import io.weir.node.dataplane.exchange.Exchange;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.Octets;
@@ -42,7 +42,7 @@ final class AnswerStream {
 
     /** @param out where its lines are written */
     void interim(HeadBytes out, ParsedResponse head) {
-        AnswerWriter.writeInterim(out, head);
+        ResponseHeadWriter.writeInterim(out, head);
         write(out.toBuffer(client.allocator(), 0));
     }
 
@@ -72,7 +72,7 @@ final class AnswerStream {
             chunks.beginResponse(head.headers(), false);
         }
         HeadBytes out = exchange.headBytes();
-        AnswerWriter.write(out, head, open && !http10, exchange);
+        ResponseHeadWriter.write(out, head, open && !http10, exchange);
         boolean copied = length <= COPIED;
         ByteBuf bytes = out.toBuffer(client.allocator(), copied ? length + Chunks.ROOM : 0);
         if (copied) {

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
-import io.weir.node.dataplane.exchange.AnswerWriter;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.fields.FieldsWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBytes;
@@ -51,7 +51,7 @@ final class AnswerOut {
 
     void interim(ParsedResponse head) {
         HeadBytes lines = connection.traffic().loop().headBytes();
-        AnswerWriter.writeInterim(lines, head);
+        ResponseHeadWriter.writeInterim(lines, head);
         interim(fields().answer(lines));
     }
 

@@ -9,11 +9,11 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
-import io.weir.node.dataplane.exchange.AnswerWriter;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.ListenerGate;
 import io.weir.node.dataplane.exchange.Peer;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.loop.Timed;
@@ -125,7 +125,7 @@ final class ServedStream extends Timed implements ClientStream {
         if (current != null) {
             current.decideKeepAlive(true);
             HeadBytes lines = current.headBytes();
-            AnswerWriter.write(lines, head, false, current);
+            ResponseHeadWriter.write(lines, head, false, current);
             tunnel = head.status() == 101;
             answer.head(lines, head, framing, in, start, length, ended);
         }

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.exchange.AnswerWriter.EventStream;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.exchange.AnswerWriter.ReasonPhrases;
+import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Writes response heads for clients: edited upstream heads and local ones. Confined to one loop. */
-public final class AnswerWriter {
+public final class ResponseHeadWriter {
     private static final byte[] VERSION = Octets.ascii("HTTP/1.1 ");
     private static final byte[] CHUNKED = Octets.ascii("Transfer-Encoding: chunked\r\n");
     private static final byte[] CLOSE = Octets.ascii("Connection: close\r\n");
@@ -30,7 +30,7 @@ public final class AnswerWriter {
 
     static final ParsedResponse PROCESSING = interim("HTTP/1.1 102 Processing\r\n\r\n");
 
-    private AnswerWriter() {}
+    private ResponseHeadWriter() {}
 
     /** The connection persistence announced to the client. */
     enum Persistence {
