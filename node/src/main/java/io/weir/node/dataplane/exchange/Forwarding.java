@@ -41,7 +41,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     private final LoopTraffic traffic;
     private final Loop loop;
     private final Upload upload;
-    private final Attempts attempts;
+    private final RetryState attempts;
     private @Nullable UpstreamStream connection;
     private long ticket;
     private @Nullable TranslatedAnswer translated;
@@ -57,7 +57,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
         this.exchange = exchange;
         this.traffic = traffic;
         this.loop = traffic.loop();
-        this.attempts = new Attempts(exchange, loop);
+        this.attempts = new RetryState(exchange, loop);
         this.upload = new Upload(exchange, this);
     }
 

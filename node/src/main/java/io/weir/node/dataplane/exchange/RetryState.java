@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the endpoints an exchange has tried and decides whether and when to retry. Does no I/O. Reused; confined to
  * its loop.
  */
-final class Attempts {
+final class RetryState {
     private static final long FIRST_BACKOFF_NANOS = 25_000_000L;
     private static final long MAX_BACKOFF_NANOS = 250_000_000L;
 
@@ -32,7 +32,7 @@ final class Attempts {
     private boolean sent;
     private boolean reused;
 
-    Attempts(Exchange exchange, Loop loop) {
+    RetryState(Exchange exchange, Loop loop) {
         this.exchange = exchange;
         this.loop = loop;
     }
