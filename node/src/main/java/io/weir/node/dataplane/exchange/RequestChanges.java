@@ -32,7 +32,7 @@ final class RequestChanges implements UpstreamRequest {
     String ownTarget;
 
     String ownMethod = "";
-    /** The headers of {@link ClientFields} that the gateway leaves out, as bits. */
+    /** The headers of {@link ForwardingHeaders} that the gateway leaves out, as bits. */
     int withheld;
 
     private final Exchange exchange;
@@ -169,7 +169,7 @@ final class RequestChanges implements UpstreamRequest {
     public void removeHeader(HeaderName name) {
         removeClientHeader(name);
         AddedHeaderLines.drop(requestLines, name);
-        withheld |= ClientFields.bit(name);
+        withheld |= ForwardingHeaders.bit(name);
     }
 
     @Override

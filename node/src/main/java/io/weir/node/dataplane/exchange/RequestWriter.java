@@ -54,7 +54,7 @@ final class RequestWriter {
         if (trailers && (exchange.call.needsTrailers() || asksForTrailers(request))) {
             out.add(TE);
         }
-        ClientFields.write(out, request, peer, exchange.requestId, sheet.withheld | exchange.changes.withheld);
+        ForwardingHeaders.write(out, request, peer, exchange.requestId, sheet.withheld | exchange.changes.withheld);
         out.add(request.http10() ? VIA_10 : exchange.client().viaLine());
         exchange.call.writeTimeout(out, exchange.record.upstreamStartNanos);
         List<byte[]> lines = changes.requestLines;

@@ -29,7 +29,7 @@ final class RouteSheet {
     /** The lines for local responses, which keep their own content type. */
     final byte[] ownAnswerLines;
 
-    /** Bits of {@link ClientFields} that edits override. */
+    /** Bits of {@link ForwardingHeaders} that edits override. */
     final int withheld;
 
     /** Whether responses get a {@code Via} header. */
@@ -54,7 +54,7 @@ final class RouteSheet {
         requestRemoved = removed(plan.request());
         requestLines = lines(plan.request(), "");
         responseRemoved = removed(plan.response());
-        withheld = Stream.of(requestRemoved).mapToInt(ClientFields::bit).reduce(0, (a, b) -> a | b);
+        withheld = Stream.of(requestRemoved).mapToInt(ForwardingHeaders::bit).reduce(0, (a, b) -> a | b);
         addsVia = Stream.of(responseRemoved).noneMatch(VIA::equals);
         Map<String, String> missing = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         missing.putAll(plan.missing());

@@ -11,7 +11,7 @@ import io.weir.protocol.http.ParsedRequest;
  * Writes the headers that describe the client and the exchange to the upstream, except those overridden by a route or
  * filter. Stateless.
  */
-final class ClientFields {
+final class ForwardingHeaders {
     private static final HeaderName[] NAMES = {
         HeaderName.of("x-forwarded-for"),
         HeaderName.of("x-forwarded-proto"),
@@ -29,7 +29,7 @@ final class ClientFields {
     private static final byte[] FORWARDED_HOST = Octets.ascii("X-Forwarded-Host: ");
     private static final byte[] COMMA = Octets.ascii(", ");
 
-    private ClientFields() {}
+    private ForwardingHeaders() {}
 
     /** The bit for a generated header, or 0 if the gateway generates none of that name. */
     static int bit(HeaderName name) {
