@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of one request and its response ({@code docs/architecture.md}). Reads the head, routes, runs
- * filters and sends local responses; {@link Forwarding} handles the upstream. Reused; confined to its loop.
+ * filters and sends local responses; {@link Forwarder} handles the upstream. Reused; confined to its loop.
  */
 public final class Exchange implements CoreContext, FilterContext.Background {
     /** See docs/errors.md. */
@@ -96,7 +96,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private final RouteMatch match = new RouteMatch();
     private final LoopTraffic traffic;
     private final RequestParser parser;
-    private final Forwarding forwarding;
+    private final Forwarder forwarding;
     private final BodyReader body = new BodyReader();
     private final Serving serving = new Serving(this);
     private @Nullable ClientStream client;
@@ -116,7 +116,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         this.loop = traffic.loop();
         this.traffic = traffic;
         this.parser = new RequestParser(request);
-        this.forwarding = new Forwarding(this, traffic);
+        this.forwarding = new Forwarder(this, traffic);
     }
 
     void begin(ClientStream newClient) {

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates a response between the upstream connection and {@link Forwarding}, so that retries, limits, counters and
+ * Translates a response between the upstream connection and {@link Forwarder}, so that retries, limits, counters and
  * the cache see what the client sees. Pull-based: translation and upstream reads pause while the client is not
  * writable. One attempt; confined to its loop.
  */
@@ -25,7 +25,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     private static final int PART = 64 * 1024;
 
     private final Exchange exchange;
-    private final Forwarding to;
+    private final Forwarder to;
     private final UpstreamStream from;
 
     /** Ordered from the client side to the upstream side. */
@@ -43,7 +43,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     private boolean complete;
 
     TranslatedAnswer(
-            Exchange exchange, Forwarding to, UpstreamStream from, List<Supplier<AnswerTranslation>> translations) {
+            Exchange exchange, Forwarder to, UpstreamStream from, List<Supplier<AnswerTranslation>> translations) {
         this.exchange = exchange;
         this.to = to;
         this.from = from;

@@ -23,7 +23,7 @@ final class Tunnel {
     private static final byte POLICY_VIOLATION = (byte) 0xf0;
 
     private final Exchange exchange;
-    private final Forwarding forwarding;
+    private final Forwarder forwarding;
     private final UpstreamStream backend;
     private final long idleNanos;
     private final long lastNanos;
@@ -43,7 +43,7 @@ final class Tunnel {
         boolean ended;
     }
 
-    Tunnel(Exchange exchange, Forwarding forwarding, UpstreamStream backend) {
+    Tunnel(Exchange exchange, Forwarder forwarding, UpstreamStream backend) {
         this.exchange = exchange;
         this.forwarding = forwarding;
         this.backend = backend;

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Upload implements TranslatedBody.Sink {
     private final Exchange exchange;
-    private final Forwarding forwarding;
+    private final Forwarder forwarding;
     private final ReplayBuffer replay = new ReplayBuffer();
     private final RequestBodyEncoder stream = new RequestBodyEncoder();
     private @Nullable TranslatedBody translated;
     private boolean sent;
 
-    Upload(Exchange exchange, Forwarding forwarding) {
+    Upload(Exchange exchange, Forwarder forwarding) {
         this.exchange = exchange;
         this.forwarding = forwarding;
     }

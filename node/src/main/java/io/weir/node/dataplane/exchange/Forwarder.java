@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The upstream half of an exchange: attempts endpoints and streams the request and response. Reused; confined to its loop. */
-final class Forwarding implements ConnectionTaker, AnswerSink {
+final class Forwarder implements ConnectionTaker, AnswerSink {
     private static final long MAX_TRANSLATING_NANOS = 5_000_000_000L;
 
     /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
@@ -53,7 +53,7 @@ final class Forwarding implements ConnectionTaker, AnswerSink {
     private AnswerLength answerLength = AnswerLength.KNOWN;
     private @Nullable Tunnel tunnel;
 
-    Forwarding(Exchange exchange, LoopTraffic traffic) {
+    Forwarder(Exchange exchange, LoopTraffic traffic) {
         this.exchange = exchange;
         this.traffic = traffic;
         this.loop = traffic.loop();
