@@ -79,7 +79,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     final Loop loop;
     final ParsedRequest request = new ParsedRequest(FIRST_BUFFER);
     final RequestChanges changes = new RequestChanges(this);
-    final HeldBody held = new HeldBody(this);
+    final BufferedRequestBody held = new BufferedRequestBody(this);
     final ResponseChanges response = new ResponseChanges(this);
     final ExchangeRecord record = new ExchangeRecord();
     final GrpcCall call = new GrpcCall();

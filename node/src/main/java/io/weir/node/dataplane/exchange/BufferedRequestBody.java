@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A request body that filters need in full: buffered up to a limit and translated if required. Most exchanges never use
  * it. One exchange at a time; confined to its loop.
  */
-final class HeldBody implements RequestBody {
+final class BufferedRequestBody implements RequestBody {
     private static final HeaderName CONTENT_LENGTH = HeaderName.of("content-length");
 
     /** Not applied yet; the first one is nearest to the client. */
@@ -38,7 +38,7 @@ final class HeldBody implements RequestBody {
     /** Limits a body that is collected before it is translated. */
     private int maxUntranslated;
 
-    HeldBody(Exchange exchange) {
+    BufferedRequestBody(Exchange exchange) {
         this.exchange = exchange;
     }
 
