@@ -2,7 +2,7 @@ package io.weir.node.dataplane.accept;
 
 import io.netty.channel.Channel;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.decide.protect.Pace;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import java.net.InetAddress;
@@ -178,10 +178,10 @@ final class AddressTable {
      * starts from correct counts. Thread-safe.
      */
     static final class AddressLimits {
-        private final ListenerGate gate;
+        private final ListenerState gate;
         private final AddressTable addresses;
 
-        AddressLimits(ListenerGate gate, AddressTable addresses) {
+        AddressLimits(ListenerState gate, AddressTable addresses) {
             this.gate = gate;
             this.addresses = addresses;
         }

@@ -13,7 +13,7 @@ import io.netty.handler.ssl.SslContext;
 import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.http1.ClientConnection;
 import io.weir.node.dataplane.loop.Loop;
@@ -48,11 +48,11 @@ final class ListenerBinder {
 
     /** @throws StagingException naming the port that is in use, or what else is wrong */
     BoundListener bind(Listener listener, @Nullable TlsFront tls) {
-        return bind(listener, new ListenerGate(listener, tls), null);
+        return bind(listener, new ListenerState(listener, tls), null);
     }
 
     /** @param secured TLS configured outside the gate; null for none */
-    BoundListener bind(Listener listener, ListenerGate gate, @Nullable Supplier<SslContext> secured) {
+    BoundListener bind(Listener listener, ListenerState gate, @Nullable Supplier<SslContext> secured) {
         InetSocketAddress address = address(listener);
         AddressLimits limits = new AddressLimits(gate, new AddressTable());
         List<Channel> sockets = new ArrayList<>();
@@ -131,11 +131,11 @@ final class ListenerBinder {
 
     /** Finds the loop that a connection was given to. */
     private final class Initializer extends ChannelInitializer<Channel> {
-        private final ListenerGate gate;
+        private final ListenerState gate;
         private final AddressLimits limits;
         private final @Nullable Supplier<SslContext> secured;
 
-        Initializer(ListenerGate gate, AddressLimits limits, @Nullable Supplier<SslContext> secured) {
+        Initializer(ListenerState gate, AddressLimits limits, @Nullable Supplier<SslContext> secured) {
             this.secured = secured;
             this.gate = gate;
             this.limits = limits;
@@ -181,11 +181,11 @@ final class ListenerBinder {
      * listening socket; confined to its loop.
      */
     private static final class AcceptGuard extends ChannelInboundHandlerAdapter {
-        private final ListenerGate gate;
+        private final ListenerState gate;
         private final AddressLimits limits;
         private final Recorder recorder;
 
-        AcceptGuard(ListenerGate gate, AddressLimits limits, Recorder recorder) {
+        AcceptGuard(ListenerState gate, AddressLimits limits, Recorder recorder) {
             this.gate = gate;
             this.limits = limits;
             this.recorder = recorder;
@@ -223,7 +223,7 @@ final class ListenerBinder {
      *
      * @param address as configured, without the node's offset
      */
-    record BoundListener(HostPort address, ListenerGate gate, List<Channel> sockets) {
+    record BoundListener(HostPort address, ListenerState gate, List<Channel> sockets) {
         private static final long CLOSING_MILLIS = 1_000;
 
         BoundListener {

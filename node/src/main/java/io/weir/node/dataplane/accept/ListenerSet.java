@@ -9,7 +9,7 @@ import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTimeouts;
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.accept.ListenerBinder.BoundListener;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.tls.TlsFront;
 import io.weir.node.dataplane.tls.TlsFronts;
@@ -123,7 +123,7 @@ public final class ListenerSet {
      */
     public synchronized InetSocketAddress openPeerListener(
             Listener listener, RoutePlan own, @Nullable Supplier<SslContext> secured) {
-        BoundListener bound = binder.bind(listener, new ListenerGate(listener, own), secured);
+        BoundListener bound = binder.bind(listener, new ListenerState(listener, own), secured);
         peerListener = bound;
         bound.accept();
         return bound.local();

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     private final Loop loop;
-    private final ListenerGate gate;
+    private final ListenerState gate;
     private final AddressLimits limits;
     private final Timed clock = new Timed() {
         @Override
@@ -38,7 +38,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf held;
     private boolean done;
 
-    ProxyHeaderHandler(Loop loop, ListenerGate gate, AddressLimits limits) {
+    ProxyHeaderHandler(Loop loop, ListenerState gate, AddressLimits limits) {
         this.loop = loop;
         this.gate = gate;
         this.limits = limits;

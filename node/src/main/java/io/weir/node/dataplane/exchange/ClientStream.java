@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * keep the framing of their source. Confined to the exchange's loop.
  */
 public interface ClientStream {
-    ListenerGate.Settings settings();
+    ListenerState.Settings settings();
 
     Peer peer();
 

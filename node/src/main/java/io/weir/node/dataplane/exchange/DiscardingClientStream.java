@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the response. Confined to its loop.
  */
 final class DiscardingClientStream extends Timed implements ClientStream {
-    private final ListenerGate.Settings settings;
+    private final ListenerState.Settings settings;
     private final Peer peer;
     private final ByteBufAllocator allocator;
     private final byte[] viaLine;
@@ -88,7 +88,7 @@ final class DiscardingClientStream extends Timed implements ClientStream {
     }
 
     @Override
-    public ListenerGate.Settings settings() {
+    public ListenerState.Settings settings() {
         return settings;
     }
 

@@ -183,7 +183,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     private void readHead(ByteBuf in) {
-        ListenerGate.Settings terms = client().settings();
+        ListenerState.Settings terms = client().settings();
         while (in.isReadable()) {
             int count = Math.min(in.readableBytes(), HEAD_PART);
             parser.reserve(count);
@@ -211,7 +211,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         respondWithProblem(problem);
     }
 
-    private void decideSafely(ListenerGate.Settings terms) {
+    private void decideSafely(ListenerState.Settings terms) {
         try {
             decide(terms);
         } catch (RuntimeException e) {
@@ -229,7 +229,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    private void decide(ListenerGate.Settings terms) {
+    private void decide(ListenerState.Settings terms) {
         enter(Phase.DECIDE);
         record.startNanos = System.nanoTime();
         decided = true;
@@ -247,7 +247,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** Waits for resynchronization after a pause, during which the configuration may have changed. */
-    private void awaitSnapshot(ListenerGate.Settings terms) {
+    private void awaitSnapshot(ListenerState.Settings terms) {
         enter(Phase.AWAIT);
         awaited = true;
         client().setDeadline(record.startNanos + AWAIT_NANOS);
@@ -256,7 +256,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
                 .await(record.startNanos, loop.events(), current -> continueWith(() -> onSnapshot(terms, current)));
     }
 
-    private void onSnapshot(ListenerGate.Settings terms, boolean current) {
+    private void onSnapshot(ListenerState.Settings terms, boolean current) {
         if (phase != Phase.AWAIT) {
             return;
         }
@@ -270,7 +270,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         }
     }
 
-    private void decideBySnapshot(ListenerGate.Settings terms) {
+    private void decideBySnapshot(ListenerState.Settings terms) {
         if (terms.internalRoute() != null) {
             serveInternal(terms.internalRoute());
             return;

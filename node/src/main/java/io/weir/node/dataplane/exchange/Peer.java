@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.channel.Channel;
 import io.netty.util.NetUtil;
-import io.weir.node.dataplane.exchange.ListenerGate.TrustedProxies;
+import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 public record Peer(byte[] address, byte[] text, boolean trusted, boolean secure) {
     /** Caches a connection's {@link Peer} for the live revision's trusted networks. Confined to its loop. */
     public static final class PeerResolver {
-        private final ListenerGate gate;
+        private final ListenerState gate;
         private final boolean secure;
         private @Nullable Peer peer;
         private @Nullable TrustedProxies peerTrust;
 
         /** @param secure whether the connection is over TLS */
-        public PeerResolver(ListenerGate gate, boolean secure) {
+        public PeerResolver(ListenerState gate, boolean secure) {
             this.gate = gate;
             this.secure = secure;
         }

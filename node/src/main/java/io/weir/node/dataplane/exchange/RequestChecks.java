@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Route.Action;
-import io.weir.node.dataplane.exchange.ListenerGate.TrustedProxies;
+import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.RoutePlan;
 import io.weir.policy.api.RouteMatch;
@@ -21,7 +21,7 @@ final class RequestChecks {
 
     private RequestChecks() {}
 
-    static void identifyClient(ParsedRequest request, Peer peer, ListenerGate.Settings terms) {
+    static void identifyClient(ParsedRequest request, Peer peer, ListenerState.Settings terms) {
         request.from(peer.address(), terms.name());
         if (peer.trusted()) {
             byte[] forwarded = ForwardedChain.client(request, terms.trust());
@@ -32,7 +32,7 @@ final class RequestChecks {
     }
 
     /** Null if the request is acceptable. */
-    static @Nullable Problem problem(ParsedRequest request, ListenerGate.Settings terms, @Nullable TlsConnection tls) {
+    static @Nullable Problem problem(ParsedRequest request, ListenerState.Settings terms, @Nullable TlsConnection tls) {
         HeaderTable fields = request.headers();
         int expectation = fields.expectation();
         if (expectation >= 0 && !request.http10() && !fields.valueIs(expectation, EXPECTED)) {

@@ -17,7 +17,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.LingeringClose;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
 import io.weir.node.dataplane.exchange.Peer;
@@ -51,7 +51,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
 
     private final LoopTraffic traffic;
     private final Loop loop;
-    private final ListenerGate gate;
+    private final ListenerState gate;
     private final @Nullable TlsConnection tls;
     private final Timed clock = new Timed() {
         @Override
@@ -71,7 +71,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     private boolean tunnel;
 
     /** @param tls null for plaintext */
-    public ClientConnection(LoopTraffic traffic, ListenerGate gate, @Nullable TlsConnection tls) {
+    public ClientConnection(LoopTraffic traffic, ListenerState gate, @Nullable TlsConnection tls) {
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;
@@ -261,7 +261,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     @Override
-    public ListenerGate.Settings settings() {
+    public ListenerState.Settings settings() {
         return gate.settings();
     }
 

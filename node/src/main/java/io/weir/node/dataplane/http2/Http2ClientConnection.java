@@ -18,7 +18,7 @@ import io.netty.handler.codec.http2.Http2Exception.StreamException;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.weir.node.dataplane.exchange.LingeringClose;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
 import io.weir.node.dataplane.exchange.Peer;
@@ -43,7 +43,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
 
     private final LoopTraffic traffic;
     private final Loop loop;
-    private final ListenerGate gate;
+    private final ListenerState gate;
     private final @Nullable TlsConnection tls;
     private final PeerResolver peer;
     private final boolean counted;
@@ -63,7 +63,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             OpenConnection before,
             boolean counted,
             LoopTraffic traffic,
-            ListenerGate gate,
+            ListenerState gate,
             @Nullable TlsConnection tls) {
         Http2ClientConnection connection =
                 new Http2ClientConnection(traffic, gate, tls, counted, Wire.of(traffic, gate.settings()));
@@ -73,7 +73,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     }
 
     private Http2ClientConnection(
-            LoopTraffic traffic, ListenerGate gate, @Nullable TlsConnection tls, boolean counted, Wire wire) {
+            LoopTraffic traffic, ListenerState gate, @Nullable TlsConnection tls, boolean counted, Wire wire) {
         super(wire.decoder(), wire.encoder(), wire.settings(), true, false);
         this.traffic = traffic;
         this.loop = traffic.loop();
@@ -378,7 +378,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return context().alloc();
     }
 
-    ListenerGate.Settings terms() {
+    ListenerState.Settings terms() {
         return gate.settings();
     }
 

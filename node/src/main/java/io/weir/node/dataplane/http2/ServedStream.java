@@ -11,7 +11,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.Peer;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.HeadBytes;
@@ -283,7 +283,7 @@ final class ServedStream extends Timed implements ClientStream {
     }
 
     @Override
-    public ListenerGate.Settings settings() {
+    public ListenerState.Settings settings() {
         return connection.terms();
     }
 

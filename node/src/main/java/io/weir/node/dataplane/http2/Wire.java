@@ -17,7 +17,7 @@ import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.fields.FieldsReader.FieldsDecoder;
 import io.weir.node.dataplane.fields.Urgency;
@@ -46,7 +46,7 @@ record Wire(
     /** RFC 8441 §3. */
     private static final char ENABLE_CONNECT_PROTOCOL = 8;
 
-    static Wire of(LoopTraffic traffic, ListenerGate.Settings terms) {
+    static Wire of(LoopTraffic traffic, ListenerState.Settings terms) {
         DefaultHttp2Connection connection = new DefaultHttp2Connection(true);
         connection.remote().maxActiveStreams(terms.streams());
         Http2Connection.PropertyKey key = connection.newKey();
@@ -70,7 +70,7 @@ record Wire(
         return new Wire(connection, key, flow, decoder, encoder, fields, settings(terms));
     }
 
-    private static Http2Settings settings(ListenerGate.Settings terms) {
+    private static Http2Settings settings(ListenerState.Settings terms) {
         Http2Settings settings =
                 new Http2Settings().maxConcurrentStreams(terms.streams()).maxHeaderListSize(terms.headBytes());
         settings.put(Urgency.NO_RFC7540_PRIORITIES, Long.valueOf(1));

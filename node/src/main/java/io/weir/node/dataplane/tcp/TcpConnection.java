@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.weir.node.dataplane.exchange.ListenerGate;
+import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopTraffic;
 import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
@@ -38,7 +38,7 @@ public final class TcpConnection implements OpenConnection {
 
     private final LoopTraffic traffic;
     private final Loop loop;
-    private final ListenerGate gate;
+    private final ListenerState gate;
     private final @Nullable TlsConnection tls;
     private final boolean proxied;
     private final TcpSide client = new TcpSide(this);
@@ -72,7 +72,7 @@ public final class TcpConnection implements OpenConnection {
      * @param tls the TLS terminated here; null for passthrough
      * @param proxied whether to wait for the PROXY header, signalled by {@link ProxiedAddresses.HeaderRead}
      */
-    public TcpConnection(LoopTraffic traffic, ListenerGate gate, @Nullable TlsConnection tls, boolean proxied) {
+    public TcpConnection(LoopTraffic traffic, ListenerState gate, @Nullable TlsConnection tls, boolean proxied) {
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;

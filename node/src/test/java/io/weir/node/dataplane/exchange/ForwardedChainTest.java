@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.exchange.ListenerGate.TrustedProxies;
+import io.weir.node.dataplane.exchange.ListenerState.TrustedProxies;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.RequestParser;

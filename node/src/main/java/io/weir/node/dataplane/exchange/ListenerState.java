@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** State shared by a listener's connections: its live settings and connection count. Thread-safe. */
-public final class ListenerGate {
+public final class ListenerState {
     private final AtomicInteger connections = new AtomicInteger();
     private volatile Settings settings;
     private volatile @Nullable TlsFront tls;
@@ -63,13 +63,13 @@ public final class ListenerGate {
     }
 
     /** @param tls null for plaintext */
-    public ListenerGate(Listener listener, @Nullable TlsFront tls) {
+    public ListenerState(Listener listener, @Nullable TlsFront tls) {
         this.settings = Settings.of(listener, null);
         this.tls = tls;
     }
 
     /** @param own handles all requests on this internal listener */
-    public ListenerGate(Listener listener, RoutePlan own) {
+    public ListenerState(Listener listener, RoutePlan own) {
         this.settings = Settings.of(listener, own);
         this.tls = null;
     }
