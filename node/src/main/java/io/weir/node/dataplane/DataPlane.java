@@ -10,7 +10,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.accept.ListenerSet.PeerListener;
-import io.weir.node.dataplane.exchange.LoopTraffic;
+import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.PeerTls;
@@ -51,7 +51,7 @@ public final class DataPlane implements Observations, Probes {
     private final Transports transport;
     private final TlsPorts tls;
     private final MultiThreadIoEventLoopGroup group;
-    private final List<LoopTraffic> traffic = new ArrayList<>();
+    private final List<LoopExchanges> traffic = new ArrayList<>();
     private final List<Consumer<EndpointStatus>> ejectionListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger nextProbe = new AtomicInteger();
     private final ListenerSet listeners;
@@ -78,14 +78,14 @@ public final class DataPlane implements Observations, Probes {
                     recorders.forLoop(index),
                     endpoint -> ejectionListeners.forEach(listener -> listener.accept(endpoint)));
             loop.start();
-            traffic.add(new LoopTraffic(loop, gates, tls.certificates()));
+            traffic.add(new LoopExchanges(loop, gates, tls.certificates()));
         }
         fronts = new TlsFronts(tls);
         listeners = new ListenerSet(traffic, settings.portOffset, fronts);
         snapshots.onActivate(next -> traffic.forEach(DataPlane::clearPreparedRoutes));
     }
 
-    private static void clearPreparedRoutes(LoopTraffic traffic) {
+    private static void clearPreparedRoutes(LoopExchanges traffic) {
         EventLoop events = traffic.loop().events();
         if (!events.isShuttingDown()) {
             events.execute(traffic::clearPreparedRoutes);
@@ -167,11 +167,11 @@ public final class DataPlane implements Observations, Probes {
         listeners.close();
         traffic.forEach(one -> one.loop().events().execute(one::drain));
         CompletableFuture<Void> done = new CompletableFuture<>();
-        awaitIdle(LoopTraffic::connections, System.nanoTime() + grace.toNanos(), done);
+        awaitIdle(LoopExchanges::connections, System.nanoTime() + grace.toNanos(), done);
         return done;
     }
 
-    private void awaitIdle(ToIntFunction<LoopTraffic> count, long deadline, CompletableFuture<Void> done) {
+    private void awaitIdle(ToIntFunction<LoopExchanges> count, long deadline, CompletableFuture<Void> done) {
         List<CompletableFuture<Integer>> counts = traffic.stream()
                 .map(one -> CompletableFuture.supplyAsync(
                         () -> count.applyAsInt(one), one.loop().events()))
@@ -201,7 +201,7 @@ public final class DataPlane implements Observations, Probes {
         listeners.close();
         abort();
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        awaitIdle(LoopTraffic::allConnections, System.nanoTime() + CLOSING_NANOS, closed);
+        awaitIdle(LoopExchanges::allConnections, System.nanoTime() + CLOSING_NANOS, closed);
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         closed.thenRun(
                 () -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(done -> stopped.complete(null)));

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane;
 
-import io.weir.node.dataplane.exchange.LoopTraffic;
+import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Observations.EndpointObservation;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 final class ObservationCollector {
     private ObservationCollector() {}
 
-    static void collect(List<LoopTraffic> traffic, Consumer<List<EndpointObservation>> sink) {
+    static void collect(List<LoopExchanges> traffic, Consumer<List<EndpointObservation>> sink) {
         List<CompletableFuture<List<EndpointObservation>>> parts = traffic.stream()
                 .map(one -> CompletableFuture.supplyAsync(
                         () -> ofLoop(one), one.loop().events()))
@@ -24,7 +24,7 @@ final class ObservationCollector {
                         sum(parts.stream().map(CompletableFuture::join).toList())));
     }
 
-    private static List<EndpointObservation> ofLoop(LoopTraffic one) {
+    private static List<EndpointObservation> ofLoop(LoopExchanges one) {
         List<EndpointObservation> seen = new ArrayList<>();
         one.loop().counters().collect(seen);
         return seen;

@@ -14,7 +14,7 @@ import io.weir.config.model.HostPort;
 import io.weir.config.model.Listener;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.dataplane.exchange.LoopTraffic;
+import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.http1.ClientConnection;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 final class ListenerBinder {
     private static final int BACKLOG = 4096;
 
-    private final List<LoopTraffic> traffic;
+    private final List<LoopExchanges> traffic;
     private final int portOffset;
 
-    ListenerBinder(List<LoopTraffic> traffic, int portOffset) {
+    ListenerBinder(List<LoopExchanges> traffic, int portOffset) {
         this.traffic = traffic;
         this.portOffset = portOffset;
     }
@@ -60,7 +60,7 @@ final class ListenerBinder {
             requireFree(address);
             boolean shares = traffic.get(0).loop().transport().sharesPorts();
             InetSocketAddress target = address;
-            for (LoopTraffic one : shares ? traffic : traffic.subList(0, 1)) {
+            for (LoopExchanges one : shares ? traffic : traffic.subList(0, 1)) {
                 Channel socket = bind(one, new Initializer(gate, limits, secured), target, shares);
                 sockets.add(socket);
                 target = (InetSocketAddress) socket.localAddress(); // port 0: the others take the one chosen
@@ -105,7 +105,7 @@ final class ListenerBinder {
         }
     }
 
-    private Channel bind(LoopTraffic one, Initializer initializer, InetSocketAddress address, boolean shares)
+    private Channel bind(LoopExchanges one, Initializer initializer, InetSocketAddress address, boolean shares)
             throws IOException {
         Loop loop = one.loop();
         ServerBootstrap bootstrap = new ServerBootstrap()
@@ -143,7 +143,7 @@ final class ListenerBinder {
 
         @Override
         protected void initChannel(Channel channel) {
-            for (LoopTraffic one : traffic) {
+            for (LoopExchanges one : traffic) {
                 if (one.loop().events().inEventLoop()) {
                     addHandlers(channel, one);
                     return;
@@ -152,7 +152,7 @@ final class ListenerBinder {
             throw new IllegalStateException("the connection is on no loop of this data plane");
         }
 
-        private void addHandlers(Channel channel, LoopTraffic one) {
+        private void addHandlers(Channel channel, LoopExchanges one) {
             boolean proxied = gate.settings().proxied();
             if (proxied) {
                 channel.pipeline().addLast(new ProxyHeaderHandler(one.loop(), gate, limits));
@@ -169,7 +169,7 @@ final class ListenerBinder {
             channel.pipeline().addLast(handler(one, tls, proxied));
         }
 
-        private ChannelHandler handler(LoopTraffic one, @Nullable TlsConnection tls, boolean proxied) {
+        private ChannelHandler handler(LoopExchanges one, @Nullable TlsConnection tls, boolean proxied) {
             return gate.settings().tcp()
                     ? new TcpConnection(one, gate, tls, proxied).handler()
                     : new ClientConnection(one, gate, tls);

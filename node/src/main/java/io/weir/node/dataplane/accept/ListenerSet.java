@@ -10,7 +10,7 @@ import io.weir.config.model.Listener.ListenerTimeouts;
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.accept.ListenerBinder.BoundListener;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.dataplane.exchange.LoopTraffic;
+import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.tls.TlsFront;
 import io.weir.node.dataplane.tls.TlsFronts;
 import io.weir.node.state.RoutePlan;
@@ -47,7 +47,7 @@ public final class ListenerSet {
     }
 
     /** @param portOffset added to each nonzero listener port */
-    public ListenerSet(List<LoopTraffic> traffic, int portOffset, TlsFronts tls) {
+    public ListenerSet(List<LoopExchanges> traffic, int portOffset, TlsFronts tls) {
         this.binder = new ListenerBinder(traffic, portOffset);
         this.tls = tls;
     }

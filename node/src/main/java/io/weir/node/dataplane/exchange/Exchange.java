@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.LoopTraffic.AcmeChallengeResponder;
+import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
 import io.weir.node.dataplane.exchange.Problems.ProblemBody;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestWriter.RepeatedHead;
@@ -94,7 +94,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     long tunnelLifetimeNanos;
 
     private final RouteMatch match = new RouteMatch();
-    private final LoopTraffic traffic;
+    private final LoopExchanges traffic;
     private final RequestParser parser;
     private final Forwarder forwarding;
     private final BodyReader body = new BodyReader();
@@ -112,7 +112,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private boolean awaited;
     private boolean background;
 
-    Exchange(LoopTraffic traffic) {
+    Exchange(LoopExchanges traffic) {
         this.loop = traffic.loop();
         this.traffic = traffic;
         this.parser = new RequestParser(request);

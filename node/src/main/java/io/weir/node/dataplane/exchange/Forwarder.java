@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamState;
+import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.BufferRoom;
@@ -38,7 +38,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
     }
 
     private final Exchange exchange;
-    private final LoopTraffic traffic;
+    private final LoopExchanges traffic;
     private final Loop loop;
     private final Upload upload;
     private final RetryState attempts;
@@ -53,7 +53,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
     private AnswerLength answerLength = AnswerLength.KNOWN;
     private @Nullable Tunnel tunnel;
 
-    Forwarder(Exchange exchange, LoopTraffic traffic) {
+    Forwarder(Exchange exchange, LoopExchanges traffic) {
         this.exchange = exchange;
         this.traffic = traffic;
         this.loop = traffic.loop();

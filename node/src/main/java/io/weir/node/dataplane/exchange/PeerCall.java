@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     private static final long SILENCE_NANOS = 1_000_000_000L;
 
-    private final LoopTraffic traffic;
+    private final LoopExchanges traffic;
     private final PeerPlan peer;
     private final byte[] request;
     private final long headNanos;
@@ -25,7 +25,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     private boolean responding;
     private boolean over;
 
-    PeerCall(LoopTraffic traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener answer) {
+    PeerCall(LoopExchanges traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener answer) {
         this.traffic = traffic;
         this.peer = peer;
         this.request = request;

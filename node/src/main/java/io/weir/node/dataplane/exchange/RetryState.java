@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream.Retry;
-import io.weir.node.dataplane.exchange.LoopTraffic.UpstreamState;
+import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.decide.retry.Retries;

@@ -18,8 +18,8 @@ import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.dataplane.exchange.LoopTraffic;
-import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
+import io.weir.node.dataplane.exchange.LoopExchanges;
+import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.exchange.Peer;
 import io.weir.node.dataplane.exchange.Peer.PeerResolver;
 import io.weir.node.dataplane.http2.Http2ClientConnection;
@@ -49,7 +49,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final byte[] VIA = Octets.ascii("Via: 1.1 weir\r\n");
 
-    private final LoopTraffic traffic;
+    private final LoopExchanges traffic;
     private final Loop loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
@@ -71,7 +71,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     private boolean tunnel;
 
     /** @param tls null for plaintext */
-    public ClientConnection(LoopTraffic traffic, ListenerState gate, @Nullable TlsConnection tls) {
+    public ClientConnection(LoopExchanges traffic, ListenerState gate, @Nullable TlsConnection tls) {
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;

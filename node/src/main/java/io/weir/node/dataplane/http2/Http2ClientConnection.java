@@ -19,8 +19,8 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.dataplane.exchange.LoopTraffic;
-import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
+import io.weir.node.dataplane.exchange.LoopExchanges;
+import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.exchange.Peer;
 import io.weir.node.dataplane.exchange.Peer.PeerResolver;
 import io.weir.node.dataplane.http2.Calm.FrameWatch;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Http2ClientConnection extends Http2ConnectionHandler implements OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Http2ClientConnection.class);
 
-    private final LoopTraffic traffic;
+    private final LoopExchanges traffic;
     private final Loop loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
@@ -62,7 +62,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     public static Http2ClientConnection after(
             OpenConnection before,
             boolean counted,
-            LoopTraffic traffic,
+            LoopExchanges traffic,
             ListenerState gate,
             @Nullable TlsConnection tls) {
         Http2ClientConnection connection =
@@ -73,7 +73,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     }
 
     private Http2ClientConnection(
-            LoopTraffic traffic, ListenerState gate, @Nullable TlsConnection tls, boolean counted, Wire wire) {
+            LoopExchanges traffic, ListenerState gate, @Nullable TlsConnection tls, boolean counted, Wire wire) {
         super(wire.decoder(), wire.encoder(), wire.settings(), true, false);
         this.traffic = traffic;
         this.loop = traffic.loop();
@@ -366,7 +366,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return calm;
     }
 
-    LoopTraffic traffic() {
+    LoopExchanges traffic() {
         return traffic;
     }
 

@@ -18,7 +18,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.dataplane.exchange.LoopTraffic;
+import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.fields.FieldsReader.FieldsDecoder;
 import io.weir.node.dataplane.fields.Urgency;
 import io.weir.node.dataplane.http2.OutFlow.FramesOut;
@@ -46,7 +46,7 @@ record Wire(
     /** RFC 8441 §3. */
     private static final char ENABLE_CONNECT_PROTOCOL = 8;
 
-    static Wire of(LoopTraffic traffic, ListenerState.Settings terms) {
+    static Wire of(LoopExchanges traffic, ListenerState.Settings terms) {
         DefaultHttp2Connection connection = new DefaultHttp2Connection(true);
         connection.remote().maxActiveStreams(terms.streams());
         Http2Connection.PropertyKey key = connection.newKey();

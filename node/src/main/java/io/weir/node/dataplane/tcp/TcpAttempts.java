@@ -11,7 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Upstream.ProxyProtocol;
 import io.weir.config.model.Upstream.Retry;
-import io.weir.node.dataplane.exchange.LoopTraffic;
+import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Tries endpoints in turn until one connects. Failed attempts sent no data, so retrying is always safe. Confined to its loop. */
 final class TcpAttempts {
     private final TcpConnection connection;
-    private final LoopTraffic traffic;
+    private final LoopExchanges traffic;
     private final Loop loop;
     private final UpstreamPlan upstream;
     private final byte[] client;
@@ -50,7 +50,7 @@ final class TcpAttempts {
      * @param client the client address, used for hash balancing
      * @param header sent first on each connection; may be empty
      */
-    TcpAttempts(TcpConnection connection, LoopTraffic traffic, UpstreamPlan upstream, byte[] client, byte[] header) {
+    TcpAttempts(TcpConnection connection, LoopExchanges traffic, UpstreamPlan upstream, byte[] client, byte[] header) {
         this.connection = connection;
         this.traffic = traffic;
         this.loop = traffic.loop();

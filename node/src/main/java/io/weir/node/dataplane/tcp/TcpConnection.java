@@ -6,8 +6,8 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.dataplane.exchange.LoopTraffic;
-import io.weir.node.dataplane.exchange.LoopTraffic.OpenConnection;
+import io.weir.node.dataplane.exchange.LoopExchanges;
+import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Loop;
@@ -36,7 +36,7 @@ public final class TcpConnection implements OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);
     private static final long LINGER_NANOS = 2_000_000_000L;
 
-    private final LoopTraffic traffic;
+    private final LoopExchanges traffic;
     private final Loop loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
@@ -72,7 +72,7 @@ public final class TcpConnection implements OpenConnection {
      * @param tls the TLS terminated here; null for passthrough
      * @param proxied whether to wait for the PROXY header, signalled by {@link ProxiedAddresses.HeaderRead}
      */
-    public TcpConnection(LoopTraffic traffic, ListenerState gate, @Nullable TlsConnection tls, boolean proxied) {
+    public TcpConnection(LoopExchanges traffic, ListenerState gate, @Nullable TlsConnection tls, boolean proxied) {
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;

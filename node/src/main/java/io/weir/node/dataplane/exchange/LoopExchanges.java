@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The exchanges of one event loop and their shared resources. Confined to that loop. */
-public final class LoopTraffic {
+public final class LoopExchanges {
     private static final int MAX_SPARE = 1024;
 
     private final Loop loop;
@@ -44,7 +44,7 @@ public final class LoopTraffic {
     private boolean draining;
 
     /** @param certificates supplies pending ACME challenges */
-    public LoopTraffic(Loop loop, UpstreamPools.Gates gates, Certificates certificates) {
+    public LoopExchanges(Loop loop, UpstreamPools.Gates gates, Certificates certificates) {
         this.loop = loop;
         this.challenges = new AcmeChallengeResponder(certificates);
         this.pools = new UpstreamPools(loop, gates);
@@ -187,13 +187,13 @@ public final class LoopTraffic {
         /** An unconditional scan catches revocations that raced with authentication. */
         private static final long LOOK_ANYWAY_MILLIS = 30_000;
 
-        private final LoopTraffic traffic;
+        private final LoopExchanges traffic;
         private @Nullable Exchange first;
         private boolean looks;
         private long version;
         private long nextMillis = Long.MAX_VALUE;
 
-        IdentifiedExchanges(LoopTraffic traffic) {
+        IdentifiedExchanges(LoopExchanges traffic) {
             this.traffic = traffic;
         }
 
