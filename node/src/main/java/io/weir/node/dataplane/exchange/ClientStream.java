@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public interface ClientStream {
     ListenerState.Settings settings();
 
-    Peer peer();
+    ClientPeer peer();
 
     /** Null for plaintext. */
     @Nullable

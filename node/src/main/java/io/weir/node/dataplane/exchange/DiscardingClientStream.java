@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiscardingClientStream extends Timed implements ClientStream {
     private final ListenerState.Settings settings;
-    private final Peer peer;
+    private final ClientPeer peer;
     private final ByteBufAllocator allocator;
     private final byte[] viaLine;
     private final boolean framesBodies;
@@ -93,7 +93,7 @@ final class DiscardingClientStream extends Timed implements ClientStream {
     }
 
     @Override
-    public Peer peer() {
+    public ClientPeer peer() {
         return peer;
     }
 

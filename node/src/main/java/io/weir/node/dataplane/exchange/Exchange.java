@@ -328,7 +328,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     @Override
     public boolean isSecure() {
-        Peer peer = client().peer();
+        ClientPeer peer = client().peer();
         return peer.secure() || peer.trusted() && ForwardedChain.isHttps(request);
     }
 

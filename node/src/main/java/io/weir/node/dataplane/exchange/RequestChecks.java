@@ -21,7 +21,7 @@ final class RequestChecks {
 
     private RequestChecks() {}
 
-    static void identifyClient(ParsedRequest request, Peer peer, ListenerState.Settings terms) {
+    static void identifyClient(ParsedRequest request, ClientPeer peer, ListenerState.Settings terms) {
         request.from(peer.address(), terms.name());
         if (peer.trusted()) {
             byte[] forwarded = ForwardedChain.client(request, terms.trust());

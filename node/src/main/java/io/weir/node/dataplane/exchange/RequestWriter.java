@@ -35,7 +35,7 @@ final class RequestWriter {
         ParsedRequest request = exchange.request;
         RouteSheet sheet = exchange.sheet();
         RequestChanges changes = exchange.changes;
-        Peer peer = exchange.client().peer();
+        ClientPeer peer = exchange.client().peer();
         byte[] buffer = request.buffer();
         target(out.clear(), exchange, sheet);
         out.add(VERSION)

@@ -14,14 +14,14 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.exchange.ClientPeer;
+import io.weir.node.dataplane.exchange.ClientPeer.PeerResolver;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
-import io.weir.node.dataplane.exchange.Peer;
-import io.weir.node.dataplane.exchange.Peer.PeerResolver;
 import io.weir.node.dataplane.http2.Http2ClientConnection;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBytes;
@@ -282,7 +282,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     @Override
-    public Peer peer() {
+    public ClientPeer peer() {
         return peer.of(channel());
     }
 

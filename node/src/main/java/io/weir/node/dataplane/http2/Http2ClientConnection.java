@@ -17,12 +17,12 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.weir.node.dataplane.exchange.ClientPeer;
+import io.weir.node.dataplane.exchange.ClientPeer.PeerResolver;
 import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
-import io.weir.node.dataplane.exchange.Peer;
-import io.weir.node.dataplane.exchange.Peer.PeerResolver;
 import io.weir.node.dataplane.http2.Calm.FrameWatch;
 import io.weir.node.dataplane.http2.Lifetime.HeadClock;
 import io.weir.node.dataplane.http2.Wire.StreamsClosed;
@@ -382,7 +382,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return gate.settings();
     }
 
-    Peer peer() {
+    ClientPeer peer() {
         return peer.of(context().channel());
     }
 

@@ -9,10 +9,10 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
+import io.weir.node.dataplane.exchange.ClientPeer;
 import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.dataplane.exchange.Peer;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.StreamWindow;
@@ -288,7 +288,7 @@ final class ServedStream extends Timed implements ClientStream {
     }
 
     @Override
-    public Peer peer() {
+    public ClientPeer peer() {
         return connection.peer();
     }
 

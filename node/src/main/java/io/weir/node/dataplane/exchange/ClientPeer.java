@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param trusted whether it is a trusted proxy
  * @param secure whether it uses TLS
  */
-public record Peer(byte[] address, byte[] text, boolean trusted, boolean secure) {
-    /** Caches a connection's {@link Peer} for the live revision's trusted networks. Confined to its loop. */
+public record ClientPeer(byte[] address, byte[] text, boolean trusted, boolean secure) {
+    /** Caches a connection's {@link ClientPeer} for the live revision's trusted networks. Confined to its loop. */
     public static final class PeerResolver {
         private final ListenerState gate;
         private final boolean secure;
-        private @Nullable Peer peer;
+        private @Nullable ClientPeer peer;
         private @Nullable TrustedProxies peerTrust;
 
         /** @param secure whether the connection is over TLS */
@@ -31,13 +31,13 @@ public record Peer(byte[] address, byte[] text, boolean trusted, boolean secure)
         }
 
         @SuppressWarnings("ReferenceEquality") // recomputed when a revision changes the trusted networks
-        public Peer of(Channel channel) {
+        public ClientPeer of(Channel channel) {
             TrustedProxies trust = gate.settings().trust();
-            Peer known = peer;
+            ClientPeer known = peer;
             if (known == null || peerTrust != trust) {
                 InetAddress address = address(channel);
                 byte[] figures = NetUtil.toAddressString(address).getBytes(StandardCharsets.US_ASCII);
-                known = new Peer(address.getAddress(), figures, trust.trusts(address.getAddress()), secure);
+                known = new ClientPeer(address.getAddress(), figures, trust.trusts(address.getAddress()), secure);
                 peer = known;
                 peerTrust = trust;
             }
