@@ -665,7 +665,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     @Override
     public void askPeer(PeerBook.CachePeer peer, byte[] question, Duration patience, PeerReplyListener answer) {
-        PeerCall call = new PeerCall(traffic, (PeerPlan) peer, question, patience.toNanos(), answer);
+        PeerCacheCall call = new PeerCacheCall(traffic, (PeerPlan) peer, question, patience.toNanos(), answer);
         loop.events().execute(call::begin);
     }
 

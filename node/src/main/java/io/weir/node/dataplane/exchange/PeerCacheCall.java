@@ -13,7 +13,7 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** One request to another node's cache, independent of any client. Confined to its loop. */
-final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
+final class PeerCacheCall extends Timed implements ConnectionTaker, AnswerSink {
     private static final long SILENCE_NANOS = 1_000_000_000L;
 
     private final LoopExchanges traffic;
@@ -25,7 +25,7 @@ final class PeerCall extends Timed implements ConnectionTaker, AnswerSink {
     private boolean responding;
     private boolean over;
 
-    PeerCall(LoopExchanges traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener answer) {
+    PeerCacheCall(LoopExchanges traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener answer) {
         this.traffic = traffic;
         this.peer = peer;
         this.request = request;
