@@ -134,7 +134,7 @@ final class BufferedRequestBody implements RequestBody {
         }
         long most = Math.min(mostBytes, maxBytes());
         if (known == null ? exchange.request.headers().contentLength() > most : known.length > most) {
-            exchange.deny(Problems.BODY_TOO_LARGE);
+            exchange.deny(DataPlaneProblems.BODY_TOO_LARGE);
             return Filter.Outcome.ANSWERED;
         }
         if (known != null) {
@@ -191,9 +191,9 @@ final class BufferedRequestBody implements RequestBody {
         switch (collector.read(in, exchange.bodyReader(), client.allocator())) {
             case MORE ->
                 client.setDeadline(System.nanoTime() + client.settings().bodyNanos());
-            case TOO_LARGE -> exchange.respondWithProblem(Problems.BODY_TOO_LARGE);
-            case NO_ROOM -> exchange.respondWithProblem(Problems.TOO_MANY_BODIES);
-            case MALFORMED -> exchange.respondWithProblem(Problems.BAD_BODY);
+            case TOO_LARGE -> exchange.respondWithProblem(DataPlaneProblems.BODY_TOO_LARGE);
+            case NO_ROOM -> exchange.respondWithProblem(DataPlaneProblems.TOO_MANY_BODIES);
+            case MALFORMED -> exchange.respondWithProblem(DataPlaneProblems.BAD_BODY);
             case WHOLE -> {
                 client.setDeadline(System.nanoTime() + Exchange.AWAIT_NANOS);
                 exchange.continueWith(collector.finish());
@@ -266,7 +266,7 @@ final class BufferedRequestBody implements RequestBody {
                 return;
             }
             if (all.size() + (long) part.readableBytes() > mostBytes) {
-                rejected(Problems.BODY_TOO_LARGE);
+                rejected(DataPlaneProblems.BODY_TOO_LARGE);
                 return;
             }
             byte[] bytes = new byte[part.readableBytes()];

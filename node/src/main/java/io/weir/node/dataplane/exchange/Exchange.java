@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.weir.config.model.Route.Action;
 import io.weir.config.model.WebSocketPolicy;
 import io.weir.node.dataplane.body.BodyReader;
+import io.weir.node.dataplane.exchange.DataPlaneProblems.ProblemBody;
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
-import io.weir.node.dataplane.exchange.Problems.ProblemBody;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestWriter.RepeatedHead;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
@@ -54,10 +54,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Exchange implements CoreContext, FilterContext.Background {
     /** See docs/errors.md. */
-    public static final Problem TOO_MANY_CONNECTIONS = Problems.TOO_MANY_CONNECTIONS;
+    public static final Problem TOO_MANY_CONNECTIONS = DataPlaneProblems.TOO_MANY_CONNECTIONS;
 
     /** For HTTP/1.1 requests on an HTTP/2-only listener. */
-    public static final Problem HTTP2_ONLY = Problems.HTTP2_ONLY;
+    public static final Problem HTTP2_ONLY = DataPlaneProblems.HTTP2_ONLY;
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final int FIRST_BUFFER = 1024;
@@ -222,7 +222,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private void failed(RuntimeException e) {
         LOG.error("a request failed with an unexpected error", e);
         if (phase == Phase.DECIDE || phase == Phase.AWAIT) {
-            respondWithProblem(Problems.INTERNAL);
+            respondWithProblem(DataPlaneProblems.INTERNAL);
         } else {
             response.endWatch();
             client().abort();
@@ -266,7 +266,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             snapshot = loop.snapshots().current();
             decideBySnapshot(terms);
         } else {
-            respondWithProblem(Problems.OUT_OF_DATE);
+            respondWithProblem(DataPlaneProblems.OUT_OF_DATE);
         }
     }
 
@@ -285,7 +285,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         Problem problem = client().framesBodies() ? call.begin(request, record.startNanos) : null;
         problem = problem == null ? RequestChecks.problem(request, terms, client().tls()) : problem;
         boolean expects = fields.expectation() >= 0 && !request.http10() && !body.ended();
-        expectsContinue = expects && !Problems.BAD_EXPECTATION.equals(problem);
+        expectsContinue = expects && !DataPlaneProblems.BAD_EXPECTATION.equals(problem);
         RoutePlan plan = problem == null ? snapshot.routing().match(request, match) : null;
         if (plan == null) {
             respondWithProblem(problem == null ? RequestChecks.noRoute(match, this) : problem);
@@ -425,7 +425,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             return;
         }
         Problem problem = denied;
-        respondWithProblem(problem == null ? Problems.INTERNAL : problem);
+        respondWithProblem(problem == null ? DataPlaneProblems.INTERNAL : problem);
     }
 
     private void act() {
@@ -464,7 +464,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             abortResponse(GrpcCode.UNAUTHENTICATED, "The credential is no longer valid");
         } else if (phase == Phase.CONNECT || phase == Phase.FORWARD) {
             forwarding.abandon();
-            respondWithProblem(Problems.UNAUTHENTICATED);
+            respondWithProblem(DataPlaneProblems.UNAUTHENTICATED);
         }
     }
 
@@ -595,10 +595,11 @@ public final class Exchange implements CoreContext, FilterContext.Background {
                 if (parser.isUntouched()) {
                     client().abort();
                 } else {
-                    reject(Problems.HEAD_TIMEOUT);
+                    reject(DataPlaneProblems.HEAD_TIMEOUT);
                 }
             }
-            case AWAIT -> respondWithProblem(held.isAwaited() ? Problems.HEAD_TIMEOUT : Problems.UNDECIDED);
+            case AWAIT ->
+                respondWithProblem(held.isAwaited() ? DataPlaneProblems.HEAD_TIMEOUT : DataPlaneProblems.UNDECIDED);
             case CONNECT, FORWARD, RESPOND -> {
                 if (serving.isActive()) {
                     client().abort();
@@ -685,7 +686,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         RoutePlan plan = read ? snapshot.routing().match(request, match) : null;
         enter(Phase.DECIDE);
         if (plan == null) {
-            respondWithProblem(Problems.INTERNAL);
+            respondWithProblem(DataPlaneProblems.INTERNAL);
             return;
         }
         record.route = plan;

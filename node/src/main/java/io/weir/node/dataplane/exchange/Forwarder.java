@@ -92,7 +92,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
         EndpointPlan endpoint = attempts.next();
         if (endpoint == null) {
             leave();
-            exchange.respondWithProblem(Problems.NO_ENDPOINT);
+            exchange.respondWithProblem(DataPlaneProblems.NO_ENDPOINT);
             return;
         }
         exchange.record.endpoint = endpoint;
@@ -129,7 +129,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
         taken.begin(sink(taken), exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers());
         if (exchange.webSocket && !taken.asksForTunnel(exchange.request)) {
             connection = null;
-            giveUp(Problems.NO_WEBSOCKET);
+            giveUp(DataPlaneProblems.NO_WEBSOCKET);
             return;
         }
         upload.begin(taken);
@@ -482,7 +482,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
             retry();
         } else {
             leave();
-            exchange.respondWithProblem(Problems.of(failure));
+            exchange.respondWithProblem(DataPlaneProblems.of(failure));
         }
     }
 
@@ -539,16 +539,16 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
             boolean total = System.nanoTime() >= endBefore;
             exchange.abortResponse(total ? GrpcCode.DEADLINE_EXCEEDED : GrpcCode.UNAVAILABLE, "The call took too long");
         } else if (System.nanoTime() >= endBefore) {
-            giveUp(Problems.TOTAL_TIMEOUT);
+            giveUp(DataPlaneProblems.TOTAL_TIMEOUT);
         } else if (translated != null && (taken == null || translated.waits()) || taken != null && upload.waits()) {
-            giveUp(Problems.OVERLOADED);
+            giveUp(DataPlaneProblems.OVERLOADED);
         } else if (taken == null) {
             // A timeout in the pool queue is no evidence about endpoint health.
             boolean queued = traffic.pools().forget(endpoint(), this, ticket);
             ticket++;
             fail(queued ? Failure.OVERLOADED : Failure.CONNECT_TIMEOUT);
         } else if (!exchange.bodyReader().ended() && taken.isWritable()) {
-            giveUp(Problems.HEAD_TIMEOUT);
+            giveUp(DataPlaneProblems.HEAD_TIMEOUT);
         } else {
             abandonConnection();
             fail(Failure.TIMEOUT);

@@ -83,7 +83,7 @@ final class GrpcCall {
         }
         long nanos = GrpcTimeout.parse(request.buffer(), request.valueStart(timeout), request.valueEnd(timeout));
         if (nanos == GrpcTimeout.NONE || request.indexOf(TIMEOUT, timeout + 1) >= 0) {
-            return Problems.BAD_GRPC_TIMEOUT;
+            return DataPlaneProblems.BAD_GRPC_TIMEOUT;
         }
         timed = true;
         deadline = nanos > Long.MAX_VALUE - Math.max(0, nowNanos) ? Long.MAX_VALUE : nowNanos + nanos;

@@ -36,13 +36,13 @@ final class RequestChecks {
         HeaderTable fields = request.headers();
         int expectation = fields.expectation();
         if (expectation >= 0 && !request.http10() && !fields.valueIs(expectation, EXPECTED)) {
-            return Problems.BAD_EXPECTATION;
+            return DataPlaneProblems.BAD_EXPECTATION;
         }
         if (tls != null && isMisdirected(request, tls)) {
-            return Problems.MISDIRECTED;
+            return DataPlaneProblems.MISDIRECTED;
         }
         boolean tooLarge = terms.bodyBytes() > 0 && fields.contentLength() > terms.bodyBytes();
-        return tooLarge ? Problems.BODY_TOO_LARGE : null;
+        return tooLarge ? DataPlaneProblems.BODY_TOO_LARGE : null;
     }
 
     /** RFC 9110 §7.4: the connection's certificate does not cover the requested host. */
@@ -55,7 +55,7 @@ final class RequestChecks {
     static Problem noRoute(RouteMatch match, Exchange exchange) {
         int allowed = match.allowedMethods();
         if (allowed == 0) {
-            return Problems.NO_ROUTE;
+            return DataPlaneProblems.NO_ROUTE;
         }
         StringBuilder names = new StringBuilder();
         for (Method method : Method.values()) {
@@ -64,7 +64,7 @@ final class RequestChecks {
             }
         }
         exchange.response().addHeader("Allow", names.toString());
-        return Problems.METHOD_NOT_ALLOWED;
+        return DataPlaneProblems.METHOD_NOT_ALLOWED;
     }
 
     /** Checks an upgrade request and records whether it is a WebSocket. Returns the problem, or null. */
@@ -79,9 +79,9 @@ final class RequestChecks {
         if (fault == WebSocketHandshake.Fault.VERSION) {
             exchange.response().addHeader("Sec-WebSocket-Version", "13");
             exchange.response().addHeader("Upgrade", "websocket");
-            return Problems.WEBSOCKET_VERSION;
+            return DataPlaneProblems.WEBSOCKET_VERSION;
         }
-        return Problems.BAD_HANDSHAKE.withDetail(fault.text());
+        return DataPlaneProblems.BAD_HANDSHAKE.withDetail(fault.text());
     }
 
     /**

@@ -123,7 +123,7 @@ final class TranslatedBody implements TranslationChain.Outlet {
     public void onIdle() {
         if (chain.isAborted()) {
             Problem problem = chain.refusal();
-            taker.rejected(problem == null ? Problems.INTERNAL : problem);
+            taker.rejected(problem == null ? DataPlaneProblems.INTERNAL : problem);
             return;
         }
         if (taker.takesMore() && !delivered && (partsLength > 0 || complete)) {

@@ -129,7 +129,7 @@ final class Upload implements TranslatedBody.Sink {
         int start = in.readerIndex();
         body.read(in, plain);
         if (body.isMalformed() || body.data() > exchange.held.maxBytes()) {
-            forwarding.rejectBody(body.isMalformed() ? Problems.BAD_BODY : Problems.BODY_TOO_LARGE);
+            forwarding.rejectBody(body.isMalformed() ? DataPlaneProblems.BAD_BODY : DataPlaneProblems.BODY_TOO_LARGE);
             return;
         }
         int length = in.readerIndex() - start;

@@ -50,7 +50,7 @@ final class GrpcCallTest {
     @CsvSource({"grpc-timeout: soon", "grpc-timeout: 1S|grpc-timeout: 2S", "grpc-timeout: 123456789S"})
     void aTimeoutThatIsNoneIsAMistake(String lines) {
         String all = "content-type: application/grpc\r\n" + lines.replace("|", "\r\n");
-        assertThat(call.begin(request("POST", all), NOW)).isEqualTo(Problems.BAD_GRPC_TIMEOUT);
+        assertThat(call.begin(request("POST", all), NOW)).isEqualTo(DataPlaneProblems.BAD_GRPC_TIMEOUT);
     }
 
     @ParameterizedTest(name = "{0}, {1}: {2}")

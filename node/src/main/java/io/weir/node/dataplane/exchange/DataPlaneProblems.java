@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The problems returned by the data plane; each has a row in {@code docs/errors.md}. */
-final class Problems {
+final class DataPlaneProblems {
     static final Problem NO_ROUTE = Problem.of(404, "no-route", "No route matches the request");
     static final Problem METHOD_NOT_ALLOWED = Problem.of(405, "method-not-allowed", "Method not allowed");
     static final Problem HEAD_TIMEOUT = Problem.of(408, "request-timeout", "Request timeout");
@@ -50,7 +50,7 @@ final class Problems {
     private static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "Invalid upstream response");
     private static final Problem ANSWER_TIMEOUT = Problem.of(504, "answer-timeout", "Upstream response timeout");
 
-    private Problems() {}
+    private DataPlaneProblems() {}
 
     static Problem of(Failure failure) {
         return switch (failure) {
