@@ -7,7 +7,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.DataPlaneProblems.ProblemBody;
 import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
-import io.weir.node.dataplane.exchange.RequestWriter.RepeatedHead;
+import io.weir.node.dataplane.exchange.RequestHeadWriter.RepeatedHead;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;

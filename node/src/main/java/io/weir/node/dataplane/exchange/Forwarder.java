@@ -133,7 +133,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
             return;
         }
         upload.begin(taken);
-        RequestWriter.write(loop.headBytes(), exchange, upload.isChunked(), taken.framesBodies());
+        RequestHeadWriter.write(loop.headBytes(), exchange, upload.isChunked(), taken.framesBodies());
         attempts.sent(taken.isUsed());
         taken.sendHead(loop.headBytes(), upload.isEmpty());
         upload.start();

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.exchange.RequestWriter.CookieLines;
+import io.weir.node.dataplane.exchange.RequestHeadWriter.CookieLines;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.UpstreamRequest;
@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The changes that filters make to a request head; {@link RequestWriter} applies them. Reused; only on its event loop. */
+/** The changes that filters make to a request head; {@link RequestHeadWriter} applies them. Reused; only on its event loop. */
 final class RequestChanges implements UpstreamRequest {
     /** A header that replaces all others of its name. */
     record Header(HeaderName name, String value) {}
@@ -81,7 +81,7 @@ final class RequestChanges implements UpstreamRequest {
             return question < 0 ? own : own.substring(0, question);
         }
         HeadBytes scratch = exchange.loop.headBytes().clear();
-        RequestWriter.path(scratch, exchange.request, exchange.sheet());
+        RequestHeadWriter.path(scratch, exchange.request, exchange.sheet());
         return text(scratch, 0);
     }
 
@@ -93,7 +93,7 @@ final class RequestChanges implements UpstreamRequest {
             return question < 0 ? "" : own.substring(question + 1);
         }
         HeadBytes scratch = exchange.loop.headBytes().clear();
-        RequestWriter.query(scratch, exchange.request, droppedParameters);
+        RequestHeadWriter.query(scratch, exchange.request, droppedParameters);
         return text(scratch, Math.min(1, scratch.length()));
     }
 
@@ -109,9 +109,9 @@ final class RequestChanges implements UpstreamRequest {
         String found = null;
         for (int field = request.indexOf(name, 0); field >= 0; field = request.indexOf(name, field + 1)) {
             if (!fields.isNamedByConnection(field)
-                    && !RequestWriter.isUntrusted(
+                    && !RequestHeadWriter.isUntrusted(
                             fields.known(field), exchange.client().peer().trusted())
-                    && !RequestWriter.isDropped(request.buffer(), fields, field, droppedHeaders)) {
+                    && !RequestHeadWriter.isDropped(request.buffer(), fields, field, droppedHeaders)) {
                 String value = cookies
                         ? CookieLines.kept(exchange, field)
                         : request.text(request.valueStart(field), request.valueEnd(field));

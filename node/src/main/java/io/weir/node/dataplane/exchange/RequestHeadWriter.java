@@ -15,7 +15,7 @@ import java.util.List;
  * Writes the upstream request head: path and host as routed, without hop-by-hop headers, with forwarding headers.
  * Unchanged lines are copied in runs. Confined to one loop.
  */
-final class RequestWriter {
+final class RequestHeadWriter {
     private static final byte[] VERSION = Octets.ascii(" HTTP/1.1\r\n");
     private static final byte[] HOST = Octets.ascii("Host: ");
     private static final byte[] CHUNKED = Octets.ascii("Transfer-Encoding: chunked\r\n");
@@ -25,7 +25,7 @@ final class RequestWriter {
     private static final byte[] TRAILERS = Octets.ascii("trailers");
     private static final byte[] NAME_END = Octets.ascii(": ");
 
-    private RequestWriter() {}
+    private RequestHeadWriter() {}
 
     /**
      * @param chunked whether the body is sent chunked
@@ -270,7 +270,7 @@ final class RequestWriter {
                 if (edits(buffer, fields, field, changes)
                         && !fields.isNamedByConnection(field)
                         && !sheet.removesFromRequest(buffer, fields, field)
-                        && !RequestWriter.isDropped(buffer, fields, field, changes.droppedHeaders)) {
+                        && !RequestHeadWriter.isDropped(buffer, fields, field, changes.droppedHeaders)) {
                     line(out, buffer, fields.valueStart(field), fields.valueEnd(field), changes.droppedCookies);
                 }
             }
