@@ -87,7 +87,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     Snapshot snapshot = Snapshot.EMPTY;
 
     @Nullable
-    RouteSheet sheet;
+    PreparedRoute sheet;
 
     boolean webSocket;
     long tunnelIdleNanos;
@@ -742,8 +742,8 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         return request.http10() ? ResponseHeadWriter.Persistence.KEEP_ALIVE : ResponseHeadWriter.Persistence.USUAL;
     }
 
-    RouteSheet sheet() {
-        RouteSheet known = sheet;
+    PreparedRoute sheet() {
+        PreparedRoute known = sheet;
         if (known == null) {
             throw new IllegalStateException("no route yet");
         }

@@ -37,7 +37,7 @@ public final class LoopExchanges {
     private final ArrayDeque<Exchange> spare = new ArrayDeque<>();
     private final Map<String, UpstreamState> upstreamStatesByName = new HashMap<>();
     private @Nullable UpstreamState[] upstreamStates = new UpstreamState[0];
-    private @Nullable RouteSheet[] preparedRoutes = new RouteSheet[0];
+    private @Nullable PreparedRoute[] preparedRoutes = new PreparedRoute[0];
     private final FieldsReader fieldsReader = new FieldsReader();
     private final FieldsWriter fieldsWriter = new FieldsWriter();
     private final IdentifiedExchanges identified = new IdentifiedExchanges(this);
@@ -79,14 +79,14 @@ public final class LoopExchanges {
 
     /** The route's precomputed bytes, built once per loop and revision. */
     @SuppressWarnings("ReferenceEquality") // one object for each route of a revision
-    RouteSheet preparedRoute(RoutePlan plan) {
+    PreparedRoute preparedRoute(RoutePlan plan) {
         int id = plan.id();
         if (id >= preparedRoutes.length) {
             preparedRoutes = Arrays.copyOf(preparedRoutes, Math.max(16, id * 2));
         }
-        RouteSheet sheet = preparedRoutes[id];
+        PreparedRoute sheet = preparedRoutes[id];
         if (sheet == null || sheet.plan != plan) {
-            sheet = new RouteSheet(plan);
+            sheet = new PreparedRoute(plan);
             preparedRoutes[id] = sheet;
         }
         return sheet;
@@ -94,7 +94,7 @@ public final class LoopExchanges {
 
     /** Clears prepared routes after a revision change; they would keep the old revision in memory. */
     public void clearPreparedRoutes() {
-        preparedRoutes = new RouteSheet[0];
+        preparedRoutes = new PreparedRoute[0];
     }
 
     /** The upstream's retry policy. */

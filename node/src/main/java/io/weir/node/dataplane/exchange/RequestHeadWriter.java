@@ -33,7 +33,7 @@ final class RequestHeadWriter {
      */
     static void write(HeadBytes out, Exchange exchange, boolean chunked, boolean trailers) {
         ParsedRequest request = exchange.request;
-        RouteSheet sheet = exchange.sheet();
+        PreparedRoute sheet = exchange.sheet();
         RequestChanges changes = exchange.changes;
         ClientPeer peer = exchange.client().peer();
         byte[] buffer = request.buffer();
@@ -82,7 +82,7 @@ final class RequestHeadWriter {
         return false;
     }
 
-    private static void target(HeadBytes out, Exchange exchange, RouteSheet sheet) {
+    private static void target(HeadBytes out, Exchange exchange, PreparedRoute sheet) {
         ParsedRequest request = exchange.request;
         String own = exchange.changes.ownTarget;
         if (own != null) {
@@ -94,7 +94,7 @@ final class RequestHeadWriter {
         query(out, request, exchange.changes.droppedParameters);
     }
 
-    static void path(HeadBytes out, ParsedRequest request, RouteSheet sheet) {
+    static void path(HeadBytes out, ParsedRequest request, PreparedRoute sheet) {
         int start = request.pathStart();
         int end = request.pathEnd();
         if (!sheet.rewrites) {
@@ -156,7 +156,7 @@ final class RequestHeadWriter {
     private static void fields(
             HeadBytes out,
             ParsedRequest request,
-            RouteSheet sheet,
+            PreparedRoute sheet,
             RequestChanges changes,
             GrpcCall call,
             boolean trusted) {
@@ -260,7 +260,7 @@ final class RequestHeadWriter {
                     && COOKIE.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
         }
 
-        static void write(HeadBytes out, ParsedRequest request, RouteSheet sheet, RequestChanges changes) {
+        static void write(HeadBytes out, ParsedRequest request, PreparedRoute sheet, RequestChanges changes) {
             if (changes.droppedCookies.isEmpty()) {
                 return;
             }

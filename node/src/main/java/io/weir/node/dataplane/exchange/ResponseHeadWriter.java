@@ -45,7 +45,7 @@ public final class ResponseHeadWriter {
 
     /** Writes an upstream head; {@code chunked} if the body is forwarded in chunks. */
     public static void write(HeadBytes out, ParsedResponse head, boolean chunked, Exchange exchange) {
-        RouteSheet sheet = exchange.sheet;
+        PreparedRoute sheet = exchange.sheet;
         byte[] buffer = head.buffer();
         HeaderTable fields = head.headers();
         out.clear().add(VERSION).number(head.status()).add(' ');
@@ -119,7 +119,7 @@ public final class ResponseHeadWriter {
             int status,
             String contentType,
             int length,
-            @Nullable RouteSheet sheet,
+            @Nullable PreparedRoute sheet,
             Exchange exchange,
             Loop loop) {
         out.clear()

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A route's header edits and path rewrite, precomputed as bytes. Immutable. */
-final class RouteSheet {
+final class PreparedRoute {
     private static final HeaderName VIA = HeaderName.of("via");
     private static final String TYPE = "Content-Type";
 
@@ -49,7 +49,7 @@ final class RouteSheet {
     private final byte[][] missingLines;
     private final @Nullable VaryLine vary;
 
-    RouteSheet(RoutePlan plan) {
+    PreparedRoute(RoutePlan plan) {
         this.plan = plan;
         requestRemoved = removed(plan.request());
         requestLines = lines(plan.request(), "");
@@ -60,7 +60,7 @@ final class RouteSheet {
         missing.putAll(plan.missing());
         String varies = missing.remove("Vary");
         missingNames = missing.keySet().stream().map(HeaderName::of).toArray(HeaderName[]::new);
-        missingLines = missing.entrySet().stream().map(RouteSheet::line).toArray(byte[][]::new);
+        missingLines = missing.entrySet().stream().map(PreparedRoute::line).toArray(byte[][]::new);
         responseLines = joined(lines(plan.response(), ""), plan.responseLines());
         ownAnswerLines = joined(lines(plan.response(), TYPE), plan.responseLines());
         vary = varies == null ? null : ifAbsent(new VaryLine(varies));
