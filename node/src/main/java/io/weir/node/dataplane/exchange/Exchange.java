@@ -98,7 +98,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     private final RequestParser parser;
     private final Forwarder forwarding;
     private final BodyReader body = new BodyReader();
-    private final Serving serving = new Serving(this);
+    private final StoredResponseSender serving = new StoredResponseSender(this);
     private @Nullable ClientStream client;
     private Phase phase = Phase.DONE;
     private @Nullable Identity identity;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a stored response, or one still being fetched for another request, at the client's pace. Bytes are shared, not
  * copied. Confined to its loop.
  */
-final class Serving {
+final class StoredResponseSender {
     /** Bytes written at a time. */
     private static final int PIECE = 64 * 1024;
 
@@ -31,7 +31,7 @@ final class Serving {
     private boolean sending;
     private boolean active;
 
-    Serving(Exchange exchange) {
+    StoredResponseSender(Exchange exchange) {
         this.exchange = exchange;
     }
 
