@@ -98,7 +98,7 @@ final class BufferedRequestBody implements RequestBody {
     @Override
     public void translate(int maxBytes, Supplier<RequestTranslation> translation) {
         if (translations.isEmpty()) {
-            maxUntranslated = Math.max(maxBytes, TranslatedBody.PART);
+            maxUntranslated = Math.max(maxBytes, TranslatedRequestBody.PART);
         }
         translations.add(translation);
         exchange.changes.removeHeader(CONTENT_LENGTH);
@@ -111,7 +111,7 @@ final class BufferedRequestBody implements RequestBody {
             return false;
         }
         long told = exchange.request.headers().contentLength();
-        return bytes() != null || told >= 0 && told <= TranslatedBody.PART;
+        return bytes() != null || told >= 0 && told <= TranslatedRequestBody.PART;
     }
 
     @Override
@@ -213,9 +213,9 @@ final class BufferedRequestBody implements RequestBody {
     }
 
     /** Translates a buffered request body into another complete body. Single use; confined to its loop. */
-    private static final class WholeBody implements TranslatedBody.Sink {
+    private static final class WholeBody implements TranslatedRequestBody.Sink {
         private final int mostBytes;
-        private final TranslatedBody translated;
+        private final TranslatedRequestBody translated;
         private final ByteArrayOutputStream all = new ByteArrayOutputStream(1024);
         private @Nullable Runnable then;
         private @Nullable Problem problem;
@@ -224,14 +224,14 @@ final class BufferedRequestBody implements RequestBody {
         /** @param mostBytes the output size limit */
         WholeBody(Executor loop, List<Supplier<RequestTranslation>> translations, int mostBytes) {
             this.mostBytes = mostBytes;
-            translated = new TranslatedBody(loop, translations, this);
+            translated = new TranslatedRequestBody(loop, translations, this);
         }
 
         /** Returns whether it finished synchronously; otherwise {@code newThen} runs on completion. */
         boolean translate(byte[] body, Runnable newThen) {
             int position = 0;
             do {
-                int length = Math.min(TranslatedBody.PART, body.length - position);
+                int length = Math.min(TranslatedRequestBody.PART, body.length - position);
                 boolean last = position + length == body.length;
                 translated.feed(Unpooled.wrappedBuffer(body, position, length), last);
                 position += length;

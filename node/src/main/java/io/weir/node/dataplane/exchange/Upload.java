@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Sends a request body upstream (streamed, buffered or translated) and replays it on retries. One exchange at a time;
  * confined to its loop.
  */
-final class Upload implements TranslatedBody.Sink {
+final class Upload implements TranslatedRequestBody.Sink {
     private final Exchange exchange;
     private final Forwarder forwarding;
     private final ReplayBuffer replay = new ReplayBuffer();
     private final RequestBodyEncoder stream = new RequestBodyEncoder();
-    private @Nullable TranslatedBody translated;
+    private @Nullable TranslatedRequestBody translated;
     private boolean sent;
 
     Upload(Exchange exchange, Forwarder forwarding) {
@@ -42,7 +42,7 @@ final class Upload implements TranslatedBody.Sink {
             replay.giveUp();
         }
         if (!exchange.held.translations.isEmpty()) {
-            translated = new TranslatedBody(exchange.loop.events(), exchange.held.translations, this);
+            translated = new TranslatedRequestBody(exchange.loop.events(), exchange.held.translations, this);
         }
     }
 
@@ -79,7 +79,7 @@ final class Upload implements TranslatedBody.Sink {
     /** Sends the available body after the head. */
     void start() {
         replay.sendAgain(stream);
-        TranslatedBody translation = translated;
+        TranslatedRequestBody translation = translated;
         if (translation == null ? exchange.bodyReader().ended() : translation.isDelivered()) {
             end();
         } else {
@@ -106,7 +106,7 @@ final class Upload implements TranslatedBody.Sink {
 
     /** Called when the upstream becomes writable. */
     void resume() {
-        TranslatedBody translation = translated;
+        TranslatedRequestBody translation = translated;
         if (translation == null) {
             exchange.client().resume();
         } else {
@@ -119,7 +119,7 @@ final class Upload implements TranslatedBody.Sink {
         if (to == null || sent || !to.isWritable()) {
             return;
         }
-        TranslatedBody translation = translated;
+        TranslatedRequestBody translation = translated;
         if (translation != null && !translation.needsInput()) {
             return;
         }
@@ -186,14 +186,14 @@ final class Upload implements TranslatedBody.Sink {
 
     /** Whether it is waiting only for worker threads. */
     boolean waits() {
-        TranslatedBody translation = translated;
+        TranslatedRequestBody translation = translated;
         return translation != null && translation.waits();
     }
 
     /** Releases all buffers. */
     void clear() {
         replay.clear();
-        TranslatedBody ended = translated;
+        TranslatedRequestBody ended = translated;
         translated = null;
         if (ended != null) {
             ended.close();

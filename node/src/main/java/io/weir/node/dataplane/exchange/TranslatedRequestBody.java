@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * Streams a request body through translations. Pull-based: the client is not read while data is pending here. One per
  * exchange, across all attempts; confined to its loop.
  */
-final class TranslatedBody implements TranslationChain.Outlet {
+final class TranslatedRequestBody implements TranslationChain.Outlet {
     /** Bytes passed on at a time. */
     static final int PART = 64 * 1024;
 
@@ -43,7 +43,7 @@ final class TranslatedBody implements TranslationChain.Outlet {
     }
 
     /** @param translations the first receives the client's body */
-    TranslatedBody(Executor loop, List<Supplier<RequestTranslation>> translations, Sink taker) {
+    TranslatedRequestBody(Executor loop, List<Supplier<RequestTranslation>> translations, Sink taker) {
         this.taker = taker;
         List<Supplier<RequestTranslation>> fromTaker = new ArrayList<>(translations.size());
         for (int i = translations.size() - 1; i >= 0; i--) {
