@@ -51,7 +51,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
     private long endBefore;
     private boolean busy;
     private AnswerLength answerLength = AnswerLength.KNOWN;
-    private @Nullable Tunnel tunnel;
+    private @Nullable WebSocketTunnel tunnel;
 
     Forwarder(Exchange exchange, LoopExchanges traffic) {
         this.exchange = exchange;
@@ -342,13 +342,13 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
         exchange.snapshot = Snapshot.EMPTY; // it may outlive many revisions
         exchange.record.status = head.status();
         exchange.client().sendHead(head, BodyReader.Framing.FRAMES, in, start, 0, false);
-        Tunnel begun = new Tunnel(exchange, this, taken);
+        WebSocketTunnel begun = new WebSocketTunnel(exchange, this, taken);
         tunnel = begun;
         begun.begin(in, start, length, traffic.draining());
     }
 
-    Tunnel tunnel() {
-        Tunnel known = tunnel;
+    WebSocketTunnel tunnel() {
+        WebSocketTunnel known = tunnel;
         if (known == null) {
             throw new IllegalStateException("the exchange is not a tunnel");
         }
@@ -368,7 +368,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
     }
 
     private void closeTunnel() {
-        Tunnel known = tunnel;
+        WebSocketTunnel known = tunnel;
         if (known != null) {
             known.detach();
             tunnel = null;

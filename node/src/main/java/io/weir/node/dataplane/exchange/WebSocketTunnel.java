@@ -12,7 +12,7 @@ import io.weir.node.state.Recorder;
  * frame boundary: 1001 (going away) on drain or timeout, 1008 (policy violation) when the client's credential becomes
  * invalid. Confined to its loop.
  */
-final class Tunnel {
+final class WebSocketTunnel {
     /** Time allowed for the closing handshake, once either side or the gateway starts it. */
     private static final long CLOSING_NANOS = 5_000_000_000L;
 
@@ -43,7 +43,7 @@ final class Tunnel {
         boolean ended;
     }
 
-    Tunnel(Exchange exchange, Forwarder forwarding, UpstreamStream backend) {
+    WebSocketTunnel(Exchange exchange, Forwarder forwarding, UpstreamStream backend) {
         this.exchange = exchange;
         this.forwarding = forwarding;
         this.backend = backend;
