@@ -40,7 +40,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
     private final Exchange exchange;
     private final LoopExchanges traffic;
     private final Loop loop;
-    private final Upload upload;
+    private final RequestBodySender upload;
     private final RetryState attempts;
     private @Nullable UpstreamStream connection;
     private long ticket;
@@ -58,7 +58,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.attempts = new RetryState(exchange, loop);
-        this.upload = new Upload(exchange, this);
+        this.upload = new RequestBodySender(exchange, this);
     }
 
     void clear() {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a request body upstream (streamed, buffered or translated) and replays it on retries. One exchange at a time;
  * confined to its loop.
  */
-final class Upload implements TranslatedRequestBody.Sink {
+final class RequestBodySender implements TranslatedRequestBody.Sink {
     private final Exchange exchange;
     private final Forwarder forwarding;
     private final ReplayBuffer replay = new ReplayBuffer();
@@ -24,7 +24,7 @@ final class Upload implements TranslatedRequestBody.Sink {
     private @Nullable TranslatedRequestBody translated;
     private boolean sent;
 
-    Upload(Exchange exchange, Forwarder forwarding) {
+    RequestBodySender(Exchange exchange, Forwarder forwarding) {
         this.exchange = exchange;
         this.forwarding = forwarding;
     }
