@@ -40,8 +40,8 @@ public final class FieldsReader extends DefaultHttp2Headers {
     private @Nullable String fault;
     private int count;
     private int urgency;
-    private boolean takesTurns;
-    private boolean usual;
+    private boolean incremental;
+    private boolean regular;
 
     public FieldsReader() {
         super(false, 2);
@@ -57,9 +57,9 @@ public final class FieldsReader extends DefaultHttp2Headers {
         contentLength = null;
         fault = null;
         count = 0;
-        urgency = Urgency.USUAL;
-        takesTurns = true;
-        usual = false;
+        urgency = Urgency.DEFAULT_URGENCY;
+        incremental = true;
+        regular = false;
         return this;
     }
 
@@ -104,10 +104,10 @@ public final class FieldsReader extends DefaultHttp2Headers {
         if (!isValue(bytes, from, to)) {
             fault = "a header value has an invalid character";
         } else if (!name.isEmpty() && name.byteAt(0) == ':') {
-            fault = usual ? "a pseudo-header follows a regular header" : pseudo.take(name, value);
+            fault = regular ? "a pseudo-header follows a regular header" : pseudo.take(name, value);
         } else {
-            usual = true;
-            usual(name, value);
+            regular = true;
+            regular(name, value);
         }
     }
 
@@ -132,7 +132,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
         return b == ' ' || b == '\t';
     }
 
-    private void usual(AsciiString name, AsciiString value) {
+    private void regular(AsciiString name, AsciiString value) {
         if (pseudo.protocol != null && KEY_NAME.contentEqualsIgnoreCase(name)) {
             return; // meaningless in HTTP/2 (RFC 8441 §5.1)
         }
@@ -149,7 +149,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
             case COOKIE -> cookie(value);
             case PRIORITY -> {
                 urgency = Urgency.of(value, urgency);
-                takesTurns = Urgency.incremental(value, false);
+                incremental = Urgency.incremental(value, false);
                 line(name, value);
             }
             case TE -> {
@@ -196,8 +196,8 @@ public final class FieldsReader extends DefaultHttp2Headers {
     }
 
     /** Whether the response is interleaved with others of equal urgency. True if no priority was given. */
-    public boolean takesTurns() {
-        return takesTurns;
+    public boolean incremental() {
+        return incremental;
     }
 
     /** Why the message is malformed, or null. */
@@ -299,7 +299,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
     }
 
     /** A connection's HPACK decoder. Fills the {@link FieldsReader} shared by all connections of its loop. */
-    public static final class FieldsDecoder extends DefaultHttp2HeadersDecoder {
+    public static final class HeaderListDecoder extends DefaultHttp2HeadersDecoder {
         private final FieldsReader reader;
         private int undelivered;
 
@@ -307,7 +307,7 @@ public final class FieldsReader extends DefaultHttp2Headers {
          * @param mostBytes the header list size limit, counting 32 extra bytes per header (RFC 9113 §6.5.2); a larger list
          *     is discarded and causes a stream error
          */
-        public FieldsDecoder(FieldsReader reader, long mostBytes) {
+        public HeaderListDecoder(FieldsReader reader, long mostBytes) {
             super(false, mostBytes);
             this.reader = reader;
         }

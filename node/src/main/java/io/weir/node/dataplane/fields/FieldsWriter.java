@@ -24,8 +24,8 @@ public final class FieldsWriter {
     private static final AsciiString ACCEPT = AsciiString.cached("sec-websocket-accept");
     private static final int STATUS_START = 9;
 
-    private final Remembered names = new Remembered(512, 64, true);
-    private final Remembered values = new Remembered(1024, 64, false);
+    private final StringCache names = new StringCache(512, 64, true);
+    private final StringCache values = new StringCache(1024, 64, false);
     private AsciiString[] fields = new AsciiString[64];
     private int count;
     private AsciiString host = AsciiString.EMPTY_STRING;
@@ -175,7 +175,7 @@ public final class FieldsWriter {
     }
 
     /** A direct-mapped cache of short strings that avoids repeated allocation. Bounded; single-threaded. */
-    private static final class Remembered {
+    private static final class StringCache {
         private final @Nullable AsciiString[] texts;
         private final int longest;
         private final boolean lower;
@@ -185,7 +185,7 @@ public final class FieldsWriter {
          * @param longest longer strings are not cached
          * @param lower whether to convert to lower case
          */
-        Remembered(int size, int longest, boolean lower) {
+        StringCache(int size, int longest, boolean lower) {
             this.texts = new AsciiString[size];
             this.longest = longest;
             this.lower = lower;

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http2.Http2Settings;
  * to 7) and {@code i}. Others are ignored, as the RFC requires.
  */
 public final class Urgency {
-    public static final int USUAL = 3;
+    public static final int DEFAULT_URGENCY = 3;
 
     /** The setting that disables RFC 7540 priorities. */
     public static final char NO_RFC7540_PRIORITIES = 9;

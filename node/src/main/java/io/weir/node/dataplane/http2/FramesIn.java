@@ -72,7 +72,7 @@ final class FramesIn extends Http2EventAdapter {
         }
         ServedStream served = new ServedStream(connection, stream, wire.flow().initialWindowSize(), webSocket);
         served.out().urgency = fields.urgency();
-        served.out().takesTurns = fields.takesTurns();
+        served.out().takesTurns = fields.incremental();
         early.opened(stream.id(), served.out());
         stream.setProperty(wire.key(), served);
         served.begin(lines.toBuffer(connection.allocator(), 0), end);
@@ -136,7 +136,11 @@ final class FramesIn extends Http2EventAdapter {
         Http2Connection known = wire.connection();
         ServedStream served = wire.served(prioritised);
         if (served != null) {
-            wire.flow().prioritise(served.out(), Urgency.of(value, Urgency.USUAL), Urgency.incremental(value, false));
+            wire.flow()
+                    .prioritise(
+                            served.out(),
+                            Urgency.of(value, Urgency.DEFAULT_URGENCY),
+                            Urgency.incremental(value, false));
         } else if (!known.streamMayHaveExisted(prioritised)) {
             early.add(
                     prioritised,
@@ -184,7 +188,7 @@ final class FramesIn extends Http2EventAdapter {
             }
             int to = at < 0 ? count++ : at;
             ids[to] = id;
-            urgencies[to] = (byte) Urgency.of(value, Urgency.USUAL);
+            urgencies[to] = (byte) Urgency.of(value, Urgency.DEFAULT_URGENCY);
             turns[to] = Urgency.incremental(value, false);
         }
 

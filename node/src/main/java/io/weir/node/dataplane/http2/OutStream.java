@@ -26,7 +26,7 @@ final class OutStream {
 
     int window;
     int waiting;
-    int urgency = Urgency.USUAL;
+    int urgency = Urgency.DEFAULT_URGENCY;
     /** Whether it is interleaved frame by frame, instead of sending all available data in one run. */
     boolean takesTurns = true;
 

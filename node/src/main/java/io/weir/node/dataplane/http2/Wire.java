@@ -19,7 +19,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.fields.FieldsReader.FieldsDecoder;
+import io.weir.node.dataplane.fields.FieldsReader.HeaderListDecoder;
 import io.weir.node.dataplane.fields.Urgency;
 import io.weir.node.dataplane.http2.OutFlow.FramesOut;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ record Wire(
         OutFlow flow,
         Http2ConnectionDecoder decoder,
         Http2ConnectionEncoder encoder,
-        FieldsDecoder fields,
+        HeaderListDecoder fields,
         Http2Settings settings) {
     /** Header lists up to this multiple of the head limit get a 431 response. */
     private static final int FORGIVEN = 4;
@@ -58,7 +58,7 @@ record Wire(
         Http2ConnectionEncoder encoder =
                 new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter(hpack));
         flow.encoder(encoder);
-        FieldsDecoder fields = new FieldsDecoder(traffic.fieldsReader(), (long) FORGIVEN * terms.headBytes());
+        HeaderListDecoder fields = new HeaderListDecoder(traffic.fieldsReader(), (long) FORGIVEN * terms.headBytes());
         Http2ConnectionDecoder decoder = new DefaultHttp2ConnectionDecoder(
                 connection,
                 encoder,

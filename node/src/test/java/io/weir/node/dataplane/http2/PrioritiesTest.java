@@ -40,7 +40,7 @@ class PrioritiesTest {
             uu=1           | 3 | another name
             """)
     void theUrgencyIsRead(String value, int urgency, String reason) {
-        assertThat(Urgency.of(value, Urgency.USUAL)).as(reason).isEqualTo(urgency);
+        assertThat(Urgency.of(value, Urgency.DEFAULT_URGENCY)).as(reason).isEqualTo(urgency);
     }
 
     private static String answer(String request) {
