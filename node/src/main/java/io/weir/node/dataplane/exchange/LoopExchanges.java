@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream.UpstreamTimeouts;
-import io.weir.node.dataplane.fields.FieldsReader;
 import io.weir.node.dataplane.fields.FieldsWriter;
+import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.decide.retry.Retries;
@@ -38,7 +38,7 @@ public final class LoopExchanges {
     private final Map<String, UpstreamState> upstreamStatesByName = new HashMap<>();
     private @Nullable UpstreamState[] upstreamStates = new UpstreamState[0];
     private @Nullable PreparedRoute[] preparedRoutes = new PreparedRoute[0];
-    private final FieldsReader fieldsReader = new FieldsReader();
+    private final HeaderListReader fieldsReader = new HeaderListReader();
     private final FieldsWriter fieldsWriter = new FieldsWriter();
     private final IdentifiedExchanges identified = new IdentifiedExchanges(this);
     private boolean draining;
@@ -55,7 +55,7 @@ public final class LoopExchanges {
     }
 
     /** Filled by HPACK decoders; must be consumed before the next header list is read. */
-    public FieldsReader fieldsReader() {
+    public HeaderListReader fieldsReader() {
         return fieldsReader;
     }
 

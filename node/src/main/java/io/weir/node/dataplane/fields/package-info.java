@@ -1,5 +1,5 @@
 /**
- * Converts between HTTP/2 headers and the HTTP/1.1 lines that exchanges use. Start with {@link FieldsReader}, then
+ * Converts between HTTP/2 headers and the HTTP/1.1 lines that exchanges use. Start with {@link HeaderListReader}, then
  * {@link FieldsWriter}.
  */
 @NullMarked

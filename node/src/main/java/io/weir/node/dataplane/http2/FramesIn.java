@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.weir.node.dataplane.fields.FieldsReader;
+import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.Urgency;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
@@ -51,7 +51,7 @@ final class FramesIn extends Http2EventAdapter {
             throws Http2Exception {
         wire.fields().delivered();
         Http2Stream stream = wire.connection().stream(id);
-        FieldsReader fields = (FieldsReader) headers;
+        HeaderListReader fields = (HeaderListReader) headers;
         ServedStream known = wire.served(stream);
         if (known == null) {
             request(stream, fields, end);
@@ -60,7 +60,7 @@ final class FramesIn extends Http2EventAdapter {
         }
     }
 
-    private void request(Http2Stream stream, FieldsReader fields, boolean end) throws Http2Exception {
+    private void request(Http2Stream stream, HeaderListReader fields, boolean end) throws Http2Exception {
         // The response scratch buffer is free, since none is written while a request is decoded.
         HeadBytes lines = connection.traffic().loop().headBytes();
         boolean webSocket = fields.asksForWebSocket() && !end;

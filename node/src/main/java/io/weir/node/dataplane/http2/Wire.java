@@ -19,7 +19,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.fields.FieldsReader.HeaderListDecoder;
+import io.weir.node.dataplane.fields.HeaderListReader.HeaderListDecoder;
 import io.weir.node.dataplane.fields.Urgency;
 import io.weir.node.dataplane.http2.OutFlow.FramesOut;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.upstream;
 
-import io.weir.node.dataplane.fields.FieldsReader;
 import io.weir.node.dataplane.fields.FieldsWriter;
+import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
@@ -17,7 +17,7 @@ final class HeadScratch {
     final byte[] bytes = new byte[MAX_LENGTH];
     final ParsedResponse head = new ParsedResponse();
     /** Converts HTTP/2 headers to lines. */
-    final FieldsReader reader = new FieldsReader();
+    final HeaderListReader reader = new HeaderListReader();
 
     final HeadBytes lines = new HeadBytes();
     final FieldsWriter writer = new FieldsWriter();

@@ -11,12 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("Fields of HTTP/2 as lines")
-final class FieldsReaderTest {
-    private final FieldsReader reader = new FieldsReader();
+final class HeaderListReaderTest {
+    private final HeaderListReader reader = new HeaderListReader();
     private final HeadBytes out = new HeadBytes();
 
     /** {@code name=value}, separated by {@code |}; CR, LF, NUL, TAB and space at an end are spelled out. */
-    private FieldsReader read(String fields) {
+    private HeaderListReader read(String fields) {
         reader.clear();
         for (String field : fields.isEmpty() ? new String[0] : fields.split("\\|")) {
             int equals = field.indexOf('=');

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Converts HPACK-decoded headers directly to HTTP/1.1 lines, without an intermediate copy. Detects malformed messages
  * (RFC 9113 §8.2 and §8.3) before writing the line. Netty's decoder only adds to it. Reused; single-threaded.
  */
-public final class FieldsReader extends DefaultHttp2Headers {
+public final class HeaderListReader extends DefaultHttp2Headers {
     private static final byte[] VERSION = Octets.ascii(" HTTP/1.1\r\n");
     private static final byte[] STATUS_LINE = Octets.ascii("HTTP/1.1 ");
     private static final byte[] HOST = Octets.ascii("host: ");
@@ -43,13 +43,13 @@ public final class FieldsReader extends DefaultHttp2Headers {
     private boolean incremental;
     private boolean regular;
 
-    public FieldsReader() {
+    public HeaderListReader() {
         super(false, 2);
     }
 
     /** Ready for another list. */
     @Override
-    public FieldsReader clear() {
+    public HeaderListReader clear() {
         pseudo.clear();
         lines.clear();
         cookies.clear();
@@ -298,16 +298,16 @@ public final class FieldsReader extends DefaultHttp2Headers {
         return true;
     }
 
-    /** A connection's HPACK decoder. Fills the {@link FieldsReader} shared by all connections of its loop. */
+    /** A connection's HPACK decoder. Fills the {@link HeaderListReader} shared by all connections of its loop. */
     public static final class HeaderListDecoder extends DefaultHttp2HeadersDecoder {
-        private final FieldsReader reader;
+        private final HeaderListReader reader;
         private int undelivered;
 
         /**
          * @param mostBytes the header list size limit, counting 32 extra bytes per header (RFC 9113 §6.5.2); a larger list
          *     is discarded and causes a stream error
          */
-        public HeaderListDecoder(FieldsReader reader, long mostBytes) {
+        public HeaderListDecoder(HeaderListReader reader, long mostBytes) {
             super(false, mostBytes);
             this.reader = reader;
         }
