@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream.UpstreamTimeouts;
-import io.weir.node.dataplane.fields.FieldsWriter;
 import io.weir.node.dataplane.fields.HeaderListReader;
+import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.decide.retry.Retries;
@@ -39,7 +39,7 @@ public final class LoopExchanges {
     private @Nullable UpstreamState[] upstreamStates = new UpstreamState[0];
     private @Nullable PreparedRoute[] preparedRoutes = new PreparedRoute[0];
     private final HeaderListReader fieldsReader = new HeaderListReader();
-    private final FieldsWriter fieldsWriter = new FieldsWriter();
+    private final HeaderListWriter fieldsWriter = new HeaderListWriter();
     private final IdentifiedExchanges identified = new IdentifiedExchanges(this);
     private boolean draining;
 
@@ -60,7 +60,7 @@ public final class LoopExchanges {
     }
 
     /** Converts heads to HTTP/2 headers. */
-    public FieldsWriter fieldsWriter() {
+    public HeaderListWriter fieldsWriter() {
         return fieldsWriter;
     }
 

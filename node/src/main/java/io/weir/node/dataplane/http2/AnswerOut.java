@@ -9,7 +9,7 @@ import io.netty.util.AsciiString;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
-import io.weir.node.dataplane.fields.FieldsWriter;
+import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.HeaderTable;
@@ -41,7 +41,7 @@ final class AnswerOut {
         connection.traffic().loop().events().execute(() -> connection.failed(why));
     }
 
-    private FieldsWriter fields() {
+    private HeaderListWriter fields() {
         return connection.traffic().fieldsWriter();
     }
 

@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.upstream;
 
-import io.weir.node.dataplane.fields.FieldsWriter;
 import io.weir.node.dataplane.fields.HeaderListReader;
+import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
@@ -20,7 +20,7 @@ final class HeadScratch {
     final HeaderListReader reader = new HeaderListReader();
 
     final HeadBytes lines = new HeadBytes();
-    final FieldsWriter writer = new FieldsWriter();
+    final HeaderListWriter writer = new HeaderListWriter();
 
     /** Parses the latest HTTP/2 head; returns false if it is malformed. */
     boolean readFields() {

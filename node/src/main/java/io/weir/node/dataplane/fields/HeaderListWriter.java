@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Converts head lines to HTTP/2 headers: lower-case names, no connection-specific headers. The lines come from the
  * gateway and are well-formed. One per loop; caches frequent names and values.
  */
-public final class FieldsWriter {
+public final class HeaderListWriter {
     private static final AsciiString CONNECT = AsciiString.cached("CONNECT");
     private static final AsciiString METHOD = AsciiString.cached(":method");
     private static final AsciiString PATH = AsciiString.cached(":path");

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("Lines as fields of HTTP/2")
-final class FieldsWriterTest {
-    private final FieldsWriter writer = new FieldsWriter();
+final class HeaderListWriterTest {
+    private final HeaderListWriter writer = new HeaderListWriter();
 
     private static HeadBytes lines(String text) {
         return new HeadBytes().add(text.replace("$", "\r\n"));
