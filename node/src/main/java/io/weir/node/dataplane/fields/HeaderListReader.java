@@ -32,7 +32,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
     private static final byte[] NOTHING = {};
     private static final int MAX_TRAILERS = 8192;
 
-    private final Pseudo pseudo = new Pseudo();
+    private final PseudoHeaders pseudo = new PseudoHeaders();
     private final HeadBytes lines = new HeadBytes();
     private final HeadBytes cookies = new HeadBytes();
     private @Nullable AsciiString host;
@@ -217,9 +217,10 @@ public final class HeaderListReader extends DefaultHttp2Headers {
             return false;
         }
         out.clear();
-        add(out, Pseudo.known(pseudo.method)).add(' ');
+        add(out, PseudoHeaders.known(pseudo.method)).add(' ');
         AsciiString authority = pseudo.authority == null ? host : pseudo.authority;
-        add(out, pseudo.path == null ? Pseudo.known(authority) : pseudo.path).add(VERSION);
+        add(out, pseudo.path == null ? PseudoHeaders.known(authority) : pseudo.path)
+                .add(VERSION);
         if (authority != null) {
             add(out.add(HOST), authority).line();
         }
@@ -238,7 +239,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         if (fault != null) {
             return false;
         }
-        add(out.clear().add(GET), Pseudo.known(pseudo.path)).add(VERSION);
+        add(out.clear().add(GET), PseudoHeaders.known(pseudo.path)).add(VERSION);
         AsciiString authority = pseudo.authority == null ? host : pseudo.authority;
         if (authority != null) {
             add(out.add(HOST), authority).line();
@@ -254,7 +255,9 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         if (fault != null) {
             return false;
         }
-        add(out.clear().add(STATUS_LINE), Pseudo.known(pseudo.status)).add(' ').line();
+        add(out.clear().add(STATUS_LINE), PseudoHeaders.known(pseudo.status))
+                .add(' ')
+                .line();
         if (host != null) {
             add(out.add(HOST), host).line();
         }

@@ -74,7 +74,7 @@ public final class HeaderListWriter {
                 false,
                 CONNECT,
                 values.of(bytes, methodEnd + 1, pathEnd),
-                secure ? Pseudo.HTTPS : Pseudo.HTTP,
+                secure ? PseudoHeaders.HTTPS : PseudoHeaders.HTTP,
                 host,
                 all);
     }
@@ -88,7 +88,7 @@ public final class HeaderListWriter {
         read(bytes, lineEnd(bytes, pathEnd) + 2, lines.length());
         AsciiString method = values.of(bytes, 0, methodEnd);
         AsciiString path = values.of(bytes, methodEnd + 1, pathEnd);
-        AsciiString scheme = secure ? Pseudo.HTTPS : Pseudo.HTTP;
+        AsciiString scheme = secure ? PseudoHeaders.HTTPS : PseudoHeaders.HTTP;
         return host.isEmpty()
                 ? withoutAuthority(method, path, scheme)
                 : ReadOnlyHttp2Headers.clientHeaders(false, method, path, scheme, host, taken());

@@ -5,7 +5,7 @@ import io.weir.protocol.http.Octets;
 import org.jspecify.annotations.Nullable;
 
 /** Holds and validates the pseudo-headers of one list (RFC 9113 §8.3, RFC 8441 §4). Reused. */
-final class Pseudo {
+final class PseudoHeaders {
     private static final AsciiString CONNECT = AsciiString.cached("CONNECT");
     private static final AsciiString OPTIONS = AsciiString.cached("OPTIONS");
     static final AsciiString HTTP = AsciiString.cached("http");
