@@ -136,7 +136,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         if (pseudo.protocol != null && KEY_NAME.contentEqualsIgnoreCase(name)) {
             return; // meaningless in HTTP/2 (RFC 8441 §5.1)
         }
-        switch (Special.of(name)) {
+        switch (SpecialHeader.of(name)) {
             case NONE -> line(name, value);
             case CONTENT_LENGTH -> {
                 contentLength = value;
@@ -153,7 +153,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
                 line(name, value);
             }
             case TE -> {
-                if (Special.TRAILERS.contentEqualsIgnoreCase(value)) {
+                if (SpecialHeader.TRAILERS.contentEqualsIgnoreCase(value)) {
                     line(name, value);
                 } else {
                     fault = "TE has a value other than trailers";

@@ -145,12 +145,12 @@ public final class HeaderListWriter {
         while (to > from && isSpace(bytes[to - 1])) {
             to--;
         }
-        switch (Special.of(bytes, start, colon)) {
+        switch (SpecialHeader.of(bytes, start, colon)) {
             case OF_CONNECTIONS -> {}
             case HOST -> host = values.of(bytes, from, to);
             case TE -> {
-                if (Octets.equalsIgnoreCase(bytes, from, to, Special.TRAILERS.array())) {
-                    keep(bytes, start, colon, Special.TRAILERS);
+                if (Octets.equalsIgnoreCase(bytes, from, to, SpecialHeader.TRAILERS.array())) {
+                    keep(bytes, start, colon, SpecialHeader.TRAILERS);
                 }
             }
             case NONE, COOKIE, PRIORITY, CONTENT_LENGTH, MALFORMED ->

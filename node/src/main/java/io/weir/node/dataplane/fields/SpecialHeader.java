@@ -4,7 +4,7 @@ import io.netty.util.AsciiString;
 import io.weir.protocol.http.Octets;
 
 /** Headers with special handling in HTTP/2. */
-enum Special {
+enum SpecialHeader {
     NONE,
     HOST,
     COOKIE,
@@ -30,7 +30,7 @@ enum Special {
     private static final byte[] TRANSFER_ENCODING = Octets.ascii("transfer-encoding");
 
     /** Classifies a name that must be lower case. */
-    static Special of(AsciiString name) {
+    static SpecialHeader of(AsciiString name) {
         byte[] bytes = name.array();
         int from = name.arrayOffset();
         int to = from + name.length();
@@ -43,7 +43,7 @@ enum Special {
     }
 
     /** Classifies a name, ignoring case. */
-    static Special of(byte[] bytes, int from, int to) {
+    static SpecialHeader of(byte[] bytes, int from, int to) {
         return switch (to - from) {
             case 2 -> of(bytes, from, to, TE_NAME, TE);
             case 4 -> of(bytes, from, to, HOST_NAME, HOST);
@@ -61,7 +61,7 @@ enum Special {
         };
     }
 
-    private static Special of(byte[] bytes, int from, int to, byte[] name, Special special) {
+    private static SpecialHeader of(byte[] bytes, int from, int to, byte[] name, SpecialHeader special) {
         return Octets.equalsIgnoreCase(bytes, from, to, name) ? special : NONE;
     }
 }
