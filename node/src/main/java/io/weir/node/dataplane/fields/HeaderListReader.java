@@ -57,7 +57,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         contentLength = null;
         fault = null;
         count = 0;
-        urgency = Urgency.DEFAULT_URGENCY;
+        urgency = PriorityHeader.DEFAULT_URGENCY;
         incremental = true;
         regular = false;
         return this;
@@ -148,8 +148,8 @@ public final class HeaderListReader extends DefaultHttp2Headers {
             }
             case COOKIE -> cookie(value);
             case PRIORITY -> {
-                urgency = Urgency.of(value, urgency);
-                incremental = Urgency.incremental(value, false);
+                urgency = PriorityHeader.of(value, urgency);
+                incremental = PriorityHeader.incremental(value, false);
                 line(name, value);
             }
             case TE -> {

@@ -11,7 +11,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.fields.HeaderListReader;
-import io.weir.node.dataplane.fields.Urgency;
+import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.Loop;
 import java.nio.ByteBuffer;
@@ -111,7 +111,7 @@ final class FramesIn extends Http2EventAdapter {
 
     @Override
     public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) throws Http2Exception {
-        Urgency.checkSetting(settings);
+        PriorityHeader.checkSetting(settings);
     }
 
     @Override
@@ -139,8 +139,8 @@ final class FramesIn extends Http2EventAdapter {
             wire.flow()
                     .prioritise(
                             served.out(),
-                            Urgency.of(value, Urgency.DEFAULT_URGENCY),
-                            Urgency.incremental(value, false));
+                            PriorityHeader.of(value, PriorityHeader.DEFAULT_URGENCY),
+                            PriorityHeader.incremental(value, false));
         } else if (!known.streamMayHaveExisted(prioritised)) {
             early.add(
                     prioritised,
@@ -188,8 +188,8 @@ final class FramesIn extends Http2EventAdapter {
             }
             int to = at < 0 ? count++ : at;
             ids[to] = id;
-            urgencies[to] = (byte) Urgency.of(value, Urgency.DEFAULT_URGENCY);
-            turns[to] = Urgency.incremental(value, false);
+            urgencies[to] = (byte) PriorityHeader.of(value, PriorityHeader.DEFAULT_URGENCY);
+            turns[to] = PriorityHeader.incremental(value, false);
         }
 
         /** Applies a new stream's stored priority and drops lower ids, which can never open. */

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.weir.node.dataplane.fields.Urgency;
+import io.weir.node.dataplane.fields.PriorityHeader;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ final class OutStream {
 
     int window;
     int waiting;
-    int urgency = Urgency.DEFAULT_URGENCY;
+    int urgency = PriorityHeader.DEFAULT_URGENCY;
     /** Whether it is interleaved frame by frame, instead of sending all available data in one run. */
     boolean takesTurns = true;
 

@@ -20,7 +20,7 @@ import io.netty.util.AsciiString;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.fields.HeaderListReader.HeaderListDecoder;
-import io.weir.node.dataplane.fields.Urgency;
+import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.dataplane.http2.OutFlow.FramesOut;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +73,7 @@ record Wire(
     private static Http2Settings settings(ListenerState.Settings terms) {
         Http2Settings settings =
                 new Http2Settings().maxConcurrentStreams(terms.streams()).maxHeaderListSize(terms.headBytes());
-        settings.put(Urgency.NO_RFC7540_PRIORITIES, Long.valueOf(1));
+        settings.put(PriorityHeader.NO_RFC7540_PRIORITIES, Long.valueOf(1));
         settings.put(ENABLE_CONNECT_PROTOCOL, Long.valueOf(1));
         return settings;
     }

@@ -15,7 +15,7 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.weir.node.dataplane.fields.Urgency;
+import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.dataplane.loop.HeadBytes;
 import io.weir.node.dataplane.loop.RecentStreams;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -334,7 +334,7 @@ final class FrameHandler extends Http2ConnectionHandler {
 
         @Override
         public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) throws Http2Exception {
-            Urgency.checkSetting(settings);
+            PriorityHeader.checkSetting(settings);
             Long tunnels = settings.get(ENABLE_CONNECT_PROTOCOL);
             connection.onSettings(tunnels == null ? null : tunnels == 1);
         }

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.fields.Urgency;
+import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
@@ -40,7 +40,9 @@ class PrioritiesTest {
             uu=1           | 3 | another name
             """)
     void theUrgencyIsRead(String value, int urgency, String reason) {
-        assertThat(Urgency.of(value, Urgency.DEFAULT_URGENCY)).as(reason).isEqualTo(urgency);
+        assertThat(PriorityHeader.of(value, PriorityHeader.DEFAULT_URGENCY))
+                .as(reason)
+                .isEqualTo(urgency);
     }
 
     private static String answer(String request) {
@@ -134,7 +136,7 @@ class PrioritiesTest {
             i=?2           | false | no boolean
             """)
     void whetherPartsAreOfUseIsRead(String value, boolean incremental, String reason) {
-        assertThat(Urgency.incremental(value, false)).as(reason).isEqualTo(incremental);
+        assertThat(PriorityHeader.incremental(value, false)).as(reason).isEqualTo(incremental);
     }
 
     private interface Asking {

@@ -8,13 +8,13 @@ import io.netty.handler.codec.http2.Http2Settings;
  * Parses a {@code Priority} header or PRIORITY_UPDATE frame (RFC 9218 §4, an RFC 8941 dictionary): members {@code u} (0
  * to 7) and {@code i}. Others are ignored, as the RFC requires.
  */
-public final class Urgency {
+public final class PriorityHeader {
     public static final int DEFAULT_URGENCY = 3;
 
     /** The setting that disables RFC 7540 priorities. */
     public static final char NO_RFC7540_PRIORITIES = 9;
 
-    private Urgency() {}
+    private PriorityHeader() {}
 
     /** RFC 9218 §2.1: the value must be 0 or 1. */
     public static void checkSetting(Http2Settings settings) throws Http2Exception {
