@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/1 client connection. Exchanges run one at a time, so pipelined responses stay in order. {@link Introduction}
- * detects the protocol, {@link RequestsIn} feeds exchanges and {@link AnswerStream} writes responses. Confined to its
+ * detects the protocol, {@link RequestsIn} feeds exchanges and {@link Http1ResponseWriter} writes responses. Confined to its
  * loop.
  */
 public final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientStream, OpenConnection {
@@ -63,7 +63,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     private final PeerResolver peer;
     private final Introduction introduction;
     private final RequestsIn requests = new RequestsIn(this);
-    private final AnswerStream answer = new AnswerStream(this);
+    private final Http1ResponseWriter answer = new Http1ResponseWriter(this);
     private @Nullable Exchange exchange;
     private @Nullable ChannelHandlerContext context;
     private boolean counted;

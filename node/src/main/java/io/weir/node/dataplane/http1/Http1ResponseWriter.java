@@ -13,7 +13,7 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a response in the framing that the HTTP/1 client requires. One exchange at a time. */
-final class AnswerStream {
+final class Http1ResponseWriter {
     /** Up to this size, copying is cheaper than a separate write. */
     private static final int COPIED = 16 * 1024;
 
@@ -32,7 +32,7 @@ final class AnswerStream {
         UNCHUNK
     }
 
-    AnswerStream(ClientConnection client) {
+    Http1ResponseWriter(ClientConnection client) {
         this.client = client;
     }
 
