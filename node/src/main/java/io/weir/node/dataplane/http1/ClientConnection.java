@@ -61,7 +61,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     };
     private @Nullable Channel channel;
     private final PeerResolver peer;
-    private final Introduction introduction;
+    private final Introduction detector;
     private final RequestsIn requests = new RequestsIn(this);
     private final Http1ResponseWriter answer = new Http1ResponseWriter(this);
     private @Nullable Exchange exchange;
@@ -77,14 +77,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         this.gate = gate;
         this.tls = tls;
         this.peer = new PeerResolver(gate, tls != null);
-        this.introduction = new Introduction(this, tls);
+        this.detector = new Introduction(this, tls);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext newContext) {
         context = newContext;
         channel = newContext.channel();
-        introduction.begin();
+        detector.begin();
         traffic.opened(this);
         counted = gate.enter();
         setDeadline(System.nanoTime()
@@ -92,7 +92,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
         if (!counted) {
             loop.recorder().connectionRefused(gate.name(), ConnectionRefusal.CONNECTIONS);
             gate.leave(); // a rejected connection must not occupy a slot
-            introduction.refuse();
+            detector.reject();
         }
     }
 
@@ -122,13 +122,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
             in.release();
             return;
         }
-        if (introduction.isHttp1(requests.add(in))) {
+        if (detector.isHttp1(requests.add(in))) {
             requests.feed();
         }
     }
 
     /** Hands the connection over to HTTP/2. */
-    Http2ClientConnection speakHttp2() {
+    Http2ClientConnection switchToHttp2() {
         loop.timer().remove(clock);
         closing = true;
         Http2ClientConnection next = Http2ClientConnection.after(this, counted, traffic, gate, tls);
@@ -137,9 +137,9 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     }
 
     /** Hands over to HTTP/2 with the bytes received so far. */
-    void speakHttp2(ByteBuf begun) {
-        requests.giveAway();
-        speakHttp2();
+    void switchToHttp2(ByteBuf begun) {
+        requests.detach();
+        switchToHttp2();
         context().fireChannelRead(begun); // to the replacement handler
     }
 
@@ -313,7 +313,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
 
     @Override
     public void sendContinue() {
-        answer.goOn();
+        answer.sendContinue();
     }
 
     @Override
@@ -323,7 +323,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
 
     @Override
     public void sendLocal(HeadBytes head, byte[] content, int length) {
-        answer.own(head, content, length);
+        answer.local(head, content, length);
     }
 
     @Override
@@ -382,7 +382,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
             return;
         }
         if (event instanceof SslHandshakeCompletionEvent handshake) {
-            introduction.onHandshake(handshake);
+            detector.onHandshake(handshake);
         } else if (tls != null && event instanceof SslCloseCompletionEvent) {
             context.close(); // as when a plain connection ends
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes a response in the framing that the HTTP/1 client requires. One exchange at a time. */
 final class Http1ResponseWriter {
     /** Up to this size, copying is cheaper than a separate write. */
-    private static final int COPIED = 16 * 1024;
+    private static final int MAX_COPY_BYTES = 16 * 1024;
 
     private static final byte[] CONTINUE = Octets.ascii("HTTP/1.1 100 Continue\r\n\r\n");
 
@@ -36,7 +36,7 @@ final class Http1ResponseWriter {
         this.client = client;
     }
 
-    void goOn() {
+    void sendContinue() {
         write(client.allocator().buffer(CONTINUE.length).writeBytes(CONTINUE));
     }
 
@@ -47,7 +47,7 @@ final class Http1ResponseWriter {
     }
 
     /** Writes a complete local response with body {@code content[0, length)}. */
-    void own(HeadBytes head, byte[] content, int length) {
+    void local(HeadBytes head, byte[] content, int length) {
         write(head.toBuffer(client.allocator(), length).writeBytes(content, 0, length));
     }
 
@@ -73,7 +73,7 @@ final class Http1ResponseWriter {
         }
         HeadBytes out = exchange.headBytes();
         ResponseHeadWriter.write(out, head, open && !http10, exchange);
-        boolean copied = length <= COPIED;
+        boolean copied = length <= MAX_COPY_BYTES;
         ByteBuf bytes = out.toBuffer(client.allocator(), copied ? length + Chunks.ROOM : 0);
         if (copied) {
             append(bytes, in, start, length, ended);
@@ -95,7 +95,7 @@ final class Http1ResponseWriter {
 
     /** Writes more of the body. */
     void part(ByteBuf in, int start, int length, boolean ended) {
-        if (form == Form.AS_IS && length > COPIED) {
+        if (form == Form.AS_IS && length > MAX_COPY_BYTES) {
             write(in.retainedSlice(start, length));
         } else if (length > 0 || ended && form == Form.CHUNK) {
             ByteBuf bytes = client.allocator().buffer(length + Chunks.ROOM);

@@ -21,21 +21,21 @@ final class Introduction {
     }
 
     void begin() {
-        undecided = tls == null && speaks("h2c");
+        undecided = tls == null && supports("h2c");
     }
 
-    private boolean speaks(String protocol) {
+    private boolean supports(String protocol) {
         return connection.settings().protocols().contains(protocol);
     }
 
     /** Rejects a connection that exceeds the limit. */
-    void refuse() {
+    void reject() {
         if (tls != null) {
             connection.abort(); // an error response is not worth a handshake
-        } else if (speaks("http/1.1")) {
+        } else if (supports("http/1.1")) {
             connection.currentExchange().reject(Exchange.TOO_MANY_CONNECTIONS);
         } else {
-            connection.speakHttp2().refuse();
+            connection.switchToHttp2().refuse();
         }
     }
 
@@ -55,10 +55,10 @@ final class Introduction {
         }
         undecided = false;
         if (preface == Preface.HTTP2) {
-            connection.speakHttp2(in);
+            connection.switchToHttp2(in);
             return false;
         }
-        if (!speaks("http/1.1")) {
+        if (!supports("http/1.1")) {
             connection.currentExchange().reject(Exchange.HTTP2_ONLY);
         }
         return true;
@@ -74,7 +74,7 @@ final class Introduction {
         } else if (!known.established()) {
             connection.closeAfterAnswer(false);
         } else if (known.isHttp2()) {
-            connection.speakHttp2();
+            connection.switchToHttp2();
         } else {
             connection.setDeadline(System.nanoTime() + connection.settings().idleNanos());
         }

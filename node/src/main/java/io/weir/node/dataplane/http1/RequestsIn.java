@@ -35,7 +35,7 @@ final class RequestsIn {
     }
 
     /** Gives up ownership of the pending buffer. */
-    void giveAway() {
+    void detach() {
         pending = null;
     }
 
