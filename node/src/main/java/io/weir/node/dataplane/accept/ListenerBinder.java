@@ -15,7 +15,7 @@ import io.weir.config.model.Listener;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.http1.ClientConnection;
+import io.weir.node.dataplane.http1.Http1ClientConnection;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tcp.TcpConnection;
@@ -172,7 +172,7 @@ final class ListenerBinder {
         private ChannelHandler handler(LoopExchanges one, @Nullable TlsConnection tls, boolean proxied) {
             return gate.settings().tcp()
                     ? new TcpConnection(one, gate, tls, proxied).handler()
-                    : new ClientConnection(one, gate, tls);
+                    : new Http1ClientConnection(one, gate, tls);
         }
     }
 

@@ -19,7 +19,7 @@ final class Http1ResponseWriter {
 
     private static final byte[] CONTINUE = Octets.ascii("HTTP/1.1 100 Continue\r\n\r\n");
 
-    private final ClientConnection client;
+    private final Http1ClientConnection client;
     private @Nullable BodyReader chunks;
     private Form form = Form.AS_IS;
 
@@ -32,7 +32,7 @@ final class Http1ResponseWriter {
         UNCHUNK
     }
 
-    Http1ResponseWriter(ClientConnection client) {
+    Http1ResponseWriter(Http1ClientConnection client) {
         this.client = client;
     }
 

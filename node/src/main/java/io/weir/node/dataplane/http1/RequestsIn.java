@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 final class RequestsIn {
     private static final int MAX_WAITING = 64 * 1024;
 
-    private final ClientConnection connection;
+    private final Http1ClientConnection connection;
     private @Nullable ByteBuf pending;
     private boolean feeding;
     private boolean reading = true;
 
-    RequestsIn(ClientConnection connection) {
+    RequestsIn(Http1ClientConnection connection) {
         this.connection = connection;
     }
 

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * detects the protocol, {@link RequestsIn} feeds exchanges and {@link Http1ResponseWriter} writes responses. Confined to its
  * loop.
  */
-public final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientStream, OpenConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+public final class Http1ClientConnection extends ChannelInboundHandlerAdapter implements ClientStream, OpenConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(Http1ClientConnection.class);
     private static final byte[] VIA = Octets.ascii("Via: 1.1 weir\r\n");
 
     private final LoopExchanges traffic;
@@ -71,7 +71,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter impleme
     private boolean tunnel;
 
     /** @param tls null for plaintext */
-    public ClientConnection(LoopExchanges traffic, ListenerState gate, @Nullable TlsConnection tls) {
+    public Http1ClientConnection(LoopExchanges traffic, ListenerState gate, @Nullable TlsConnection tls) {
         this.traffic = traffic;
         this.loop = traffic.loop();
         this.gate = gate;
