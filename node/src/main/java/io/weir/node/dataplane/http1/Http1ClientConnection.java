@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP/1 client connection. Exchanges run one at a time, so pipelined responses stay in order. {@link Introduction}
+ * An HTTP/1 client connection. Exchanges run one at a time, so pipelined responses stay in order. {@link ProtocolDetector}
  * detects the protocol, {@link RequestsIn} feeds exchanges and {@link Http1ResponseWriter} writes responses. Confined to its
  * loop.
  */
@@ -61,7 +61,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     };
     private @Nullable Channel channel;
     private final PeerResolver peer;
-    private final Introduction detector;
+    private final ProtocolDetector detector;
     private final RequestsIn requests = new RequestsIn(this);
     private final Http1ResponseWriter answer = new Http1ResponseWriter(this);
     private @Nullable Exchange exchange;
@@ -77,7 +77,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         this.gate = gate;
         this.tls = tls;
         this.peer = new PeerResolver(gate, tls != null);
-        this.detector = new Introduction(this, tls);
+        this.detector = new ProtocolDetector(this, tls);
     }
 
     @Override

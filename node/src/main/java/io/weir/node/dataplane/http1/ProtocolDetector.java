@@ -8,14 +8,14 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import org.jspecify.annotations.Nullable;
 
 /** Detects a connection's HTTP version: by ALPN over TLS, by the first bytes in plaintext (RFC 9113 §3). */
-final class Introduction {
+final class ProtocolDetector {
     private final Http1ClientConnection connection;
     private final @Nullable TlsConnection tls;
     private boolean undecided;
     private boolean begun;
 
     /** @param tls null for plaintext */
-    Introduction(Http1ClientConnection connection, @Nullable TlsConnection tls) {
+    ProtocolDetector(Http1ClientConnection connection, @Nullable TlsConnection tls) {
         this.connection = connection;
         this.tls = tls;
     }
