@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/1 client connection. Exchanges run one at a time, so pipelined responses stay in order. {@link ProtocolDetector}
- * detects the protocol, {@link RequestsIn} feeds exchanges and {@link Http1ResponseWriter} writes responses. Confined to its
+ * detects the protocol, {@link Http1InputBuffer} feeds exchanges and {@link Http1ResponseWriter} writes responses. Confined to its
  * loop.
  */
 public final class Http1ClientConnection extends ChannelInboundHandlerAdapter implements ClientStream, OpenConnection {
@@ -62,7 +62,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private @Nullable Channel channel;
     private final PeerResolver peer;
     private final ProtocolDetector detector;
-    private final RequestsIn requests = new RequestsIn(this);
+    private final Http1InputBuffer requests = new Http1InputBuffer(this);
     private final Http1ResponseWriter answer = new Http1ResponseWriter(this);
     private @Nullable Exchange exchange;
     private @Nullable ChannelHandlerContext context;

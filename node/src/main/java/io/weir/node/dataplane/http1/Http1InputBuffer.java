@@ -6,7 +6,7 @@ import io.weir.node.dataplane.loop.BufferRoom;
 import org.jspecify.annotations.Nullable;
 
 /** Buffers a connection's unconsumed input and feeds it to successive exchanges. Stops reading when too much is buffered. */
-final class RequestsIn {
+final class Http1InputBuffer {
     private static final int MAX_WAITING = 64 * 1024;
 
     private final Http1ClientConnection connection;
@@ -14,7 +14,7 @@ final class RequestsIn {
     private boolean feeding;
     private boolean reading = true;
 
-    RequestsIn(Http1ClientConnection connection) {
+    Http1InputBuffer(Http1ClientConnection connection) {
         this.connection = connection;
     }
 
