@@ -26,7 +26,7 @@ import io.weir.protocol.http.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One client stream and its exchange. {@link RequestIn} handles input and {@link AnswerOut} output. Confined to its loop. */
+/** One client stream and its exchange. {@link RequestIn} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
 final class ServedStream extends Timed implements ClientStream {
     private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
@@ -34,7 +34,7 @@ final class ServedStream extends Timed implements ClientStream {
     private final Http2Stream stream;
     private final OutStream out;
     private final RequestIn request;
-    private final AnswerOut answer;
+    private final Http2ResponseWriter answer;
     private final StreamWindow window = new StreamWindow(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     private @Nullable Exchange exchange;
     private boolean unread;
@@ -48,7 +48,7 @@ final class ServedStream extends Timed implements ClientStream {
         this.stream = stream;
         this.request = new RequestIn(stream.id(), webSocket);
         this.out = new OutStream(stream, window, this::hasRoomAgain);
-        this.answer = new AnswerOut(connection, out);
+        this.answer = new Http2ResponseWriter(connection, out);
     }
 
     Http2Stream stream() {

@@ -17,7 +17,7 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a response on one HTTP/2 stream, converting head lines to headers and removing chunked encoding. */
-final class AnswerOut {
+final class Http2ResponseWriter {
     private static final Http2Headers CONTINUE = ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.cached("100"));
 
     private final Http2ClientConnection connection;
@@ -25,7 +25,7 @@ final class AnswerOut {
     private @Nullable BodyReader chunks;
     private boolean mute;
 
-    AnswerOut(Http2ClientConnection connection, OutStream out) {
+    Http2ResponseWriter(Http2ClientConnection connection, OutStream out) {
         this.connection = connection;
         this.out = out;
     }
