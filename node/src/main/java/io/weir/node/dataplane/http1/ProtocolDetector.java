@@ -35,7 +35,7 @@ final class ProtocolDetector {
         } else if (supports("http/1.1")) {
             connection.currentExchange().reject(Exchange.TOO_MANY_CONNECTIONS);
         } else {
-            connection.switchToHttp2().refuse();
+            connection.switchToHttp2().reject();
         }
     }
 

@@ -14,7 +14,7 @@ import io.weir.node.decide.protect.Pace;
  */
 final class Calm {
     /** PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA and the like. */
-    private static final Pace NOISE = Pace.of(1_000, 10_000);
+    private static final Pace OVERHEAD = Pace.of(1_000, 10_000);
 
     /** Streams wasted by the client: reset before the response, malformed, or over the limit. */
     private static final Pace RESETS = Pace.of(33, 200);
@@ -23,40 +23,40 @@ final class Calm {
     private static final int CREDIT = 4;
 
     /** Completed streams that offset one wasted stream. */
-    private static final int ANSWERED = 4;
+    private static final int COMPLETED_PER_RESET = 4;
 
-    private long noise;
+    private long overhead;
     private long resets;
 
     Calm(long now) {
-        noise = now;
+        overhead = now;
         resets = now;
     }
 
     /** @param cost in units of one minimal, ignored frame */
-    void noise(int cost) throws Http2Exception {
+    void overhead(int cost) throws Http2Exception {
         long now = System.nanoTime();
         for (int i = 0; i < cost; i++) {
-            if (!NOISE.admits(noise, now)) {
+            if (!OVERHEAD.admits(overhead, now)) {
                 throw Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many frames without progress");
             }
-            noise = NOISE.after(noise, now);
+            overhead = OVERHEAD.after(overhead, now);
         }
     }
 
     /** Credits a data frame sent or received. */
     void data() {
-        noise -= CREDIT * NOISE.intervalNanos();
+        overhead -= CREDIT * OVERHEAD.intervalNanos();
     }
 
     /** Credits sent KiB, because some clients update both windows every 4 KiB. */
     void sent(long kibibytes) {
-        noise -= kibibytes * NOISE.intervalNanos();
+        overhead -= kibibytes * OVERHEAD.intervalNanos();
     }
 
     /** Credits a completed stream, because some of the many callers behind a proxy will cancel. */
-    void answered() {
-        resets -= RESETS.intervalNanos() / ANSWERED;
+    void streamCompleted() {
+        resets -= RESETS.intervalNanos() / COMPLETED_PER_RESET;
     }
 
     /** Counts a wasted stream; returns false if the limit is exceeded. */
@@ -71,35 +71,35 @@ final class Calm {
      * Inspects all incoming frames of a connection without consuming them, including those later ignored for closed or
      * unknown streams. Tracks their cost and unfinished header blocks (RFC 9113 §10.5).
      */
-    static final class FrameWatch {
+    static final class FrameInspector {
         private static final int PREFACE = 24;
         private static final int HEADER = 9;
         private static final int SETTINGS_COST = 10;
         private static final int PING_COST = 2;
 
-        private final Calm calm;
+        private final Calm floodLimits;
         /** Bytes to skip: the preface or the rest of a frame. */
         private int passing = PREFACE;
 
         private final byte[] header = new byte[HEADER];
         private int known;
         /** A header block is waiting for CONTINUATION. */
-        private boolean goesOn;
+        private boolean awaitsContinuation;
 
-        FrameWatch(Calm calm) {
-            this.calm = calm;
+        FrameInspector(Calm calm) {
+            this.floodLimits = calm;
         }
 
         /** Whether a header or trailer block is incomplete. */
         boolean inHead() {
-            return goesOn || known > 3 && isHead(header[3]);
+            return awaitsContinuation || known > 3 && isHead(header[3]);
         }
 
         private static boolean isHead(byte type) {
             return type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION;
         }
 
-        void look(ByteBuf in) throws Http2Exception {
+        void inspect(ByteBuf in) throws Http2Exception {
             int at = in.readerIndex();
             int end = in.writerIndex();
             while (at < end) {
@@ -124,12 +124,12 @@ final class Calm {
             passing = (header[0] & 0xff) << 16 | (header[1] & 0xff) << 8 | header[2] & 0xff;
             byte type = header[3];
             if (isHead(type)) {
-                goesOn = (header[4] & Http2Flags.END_HEADERS) == 0;
+                awaitsContinuation = (header[4] & Http2Flags.END_HEADERS) == 0;
             }
             if (passing == 0) {
                 known = 0;
             }
-            calm.noise(cost(type));
+            floodLimits.overhead(cost(type));
         }
 
         private static int cost(byte type) {

@@ -72,7 +72,7 @@ final class FramesIn extends Http2EventAdapter {
         }
         ServedStream served = new ServedStream(connection, stream, wire.flow().initialWindowSize(), webSocket);
         served.out().urgency = fields.urgency();
-        served.out().takesTurns = fields.incremental();
+        served.out().incremental = fields.incremental();
         early.opened(stream.id(), served.out());
         stream.setProperty(wire.key(), served);
         served.begin(lines.toBuffer(connection.allocator(), 0), end);
@@ -92,9 +92,9 @@ final class FramesIn extends Http2EventAdapter {
     public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean end)
             throws Http2Exception {
         if (data.isReadable()) {
-            connection.calm().data();
+            connection.floodLimits().data();
         } else if (!end) {
-            connection.calm().noise(EMPTY_COST);
+            connection.floodLimits().overhead(EMPTY_COST);
         }
         ServedStream served = wire.served(id);
         int length = data.readableBytes();
@@ -104,8 +104,8 @@ final class FramesIn extends Http2EventAdapter {
     @Override
     public void onRstStreamRead(ChannelHandlerContext context, int id, long code) throws Http2Exception {
         ServedStream served = wire.served(id);
-        if (served == null || !served.isAnswered()) {
-            connection.errors().cameToNothing();
+        if (served == null || !served.isResponseSent()) {
+            connection.errors().countWasted();
         }
     }
 
@@ -146,7 +146,7 @@ final class FramesIn extends Http2EventAdapter {
                     prioritised,
                     value,
                     known.numActiveStreams(),
-                    connection.terms().streams());
+                    connection.settings().streams());
         }
     }
 
@@ -198,7 +198,7 @@ final class FramesIn extends Http2EventAdapter {
             for (int i = 0; i < count; i++) {
                 if (ids[i] == id) {
                     stream.urgency = urgencies[i];
-                    stream.takesTurns = turns[i];
+                    stream.incremental = turns[i];
                 } else if (ids[i] > id) {
                     ids[kept] = ids[i];
                     urgencies[kept] = urgencies[i];

@@ -23,9 +23,9 @@ import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
-import io.weir.node.dataplane.http2.Calm.FrameWatch;
-import io.weir.node.dataplane.http2.Lifetime.HeadClock;
-import io.weir.node.dataplane.http2.Wire.StreamsClosed;
+import io.weir.node.dataplane.http2.Calm.FrameInspector;
+import io.weir.node.dataplane.http2.Lifetime.HeaderTimeout;
+import io.weir.node.dataplane.http2.Wire.StreamStateListener;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.tls.TlsConnection;
 import java.util.List;
@@ -49,8 +49,8 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private final boolean counted;
     private final Wire wire;
     private final Runnable flush = this::flushNow;
-    private final Calm calm = new Calm(System.nanoTime());
-    private final HeadClock heads = new HeadClock(this, new FrameWatch(calm));
+    private final Calm floodLimits = new Calm(System.nanoTime());
+    private final HeaderTimeout heads = new HeaderTimeout(this, new FrameInspector(floodLimits));
     private final StreamErrors errors;
     private final Lifetime lifetime;
     private @Nullable ChannelHandlerContext context;
@@ -80,12 +80,12 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         this.gate = gate;
         this.tls = tls;
         this.wire = wire;
-        this.errors = new StreamErrors(this, wire, calm);
+        this.errors = new StreamErrors(this, wire, floodLimits);
         this.lifetime = new Lifetime(this, loop.timer());
         this.counted = counted;
         this.peer = new PeerResolver(gate, tls != null);
         wire.decoder().frameListener(new FramesIn(this, wire));
-        wire.connection().addListener(new StreamsClosed(this, wire));
+        wire.connection().addListener(new StreamStateListener(this, wire));
         gracefulShutdownTimeoutMillis(TimeUnit.NANOSECONDS.toMillis(LingeringClose.NANOS));
     }
 
@@ -108,16 +108,16 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             return;
         }
         inRead = true;
-        calm.sent(flow().takeSent());
+        floodLimits.sent(flow().takeSent());
         try {
-            heads.look((ByteBuf) message);
+            heads.inspect((ByteBuf) message);
         } catch (Http2Exception e) {
             ((ByteBuf) message).release();
             end(e);
             return;
         }
         super.channelRead(own, message);
-        heads.follow();
+        heads.update();
     }
 
     /** Whether client input is being read. */
@@ -125,7 +125,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return context().channel().isWritable();
     }
 
-    void headIsLate() {
+    void onHeaderTimeout() {
         if (!closing) {
             end(Http2Exception.connectionError(PROTOCOL_ERROR, "a header block was not completed in time"));
         }
@@ -209,7 +209,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     }
 
     /** Rejects a connection that exceeds the limit. */
-    public void refuse() {
+    public void reject() {
         end(Http2Exception.connectionError(ENHANCE_YOUR_CALM, "too many connections"));
     }
 
@@ -362,8 +362,8 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return errors;
     }
 
-    Calm calm() {
-        return calm;
+    Calm floodLimits() {
+        return floodLimits;
     }
 
     LoopExchanges traffic() {
@@ -378,7 +378,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return context().alloc();
     }
 
-    ListenerState.Settings terms() {
+    ListenerState.Settings settings() {
         return gate.settings();
     }
 

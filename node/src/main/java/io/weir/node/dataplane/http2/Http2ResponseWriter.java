@@ -45,7 +45,7 @@ final class Http2ResponseWriter {
         return connection.traffic().fieldsWriter();
     }
 
-    void goOn() {
+    void sendContinue() {
         interim(CONTINUE);
     }
 
@@ -68,7 +68,7 @@ final class Http2ResponseWriter {
     }
 
     /** Writes a complete local response. */
-    void own(HeadBytes lines, ByteBuf content, int length) {
+    void local(HeadBytes lines, ByteBuf content, int length) {
         send(fields().answer(lines), content, 0, length, true);
     }
 
@@ -123,7 +123,7 @@ final class Http2ResponseWriter {
             return;
         }
         try {
-            connection.calm().data();
+            connection.floodLimits().data();
             connection.flow().head(out, head, in, start, length, end);
             connection.flushSoon();
         } catch (Http2Exception e) {
@@ -133,7 +133,7 @@ final class Http2ResponseWriter {
 
     private void send(ByteBuf in, int start, int length, boolean end) {
         if (!mute && (length > 0 || end)) {
-            connection.calm().data();
+            connection.floodLimits().data();
             connection.flow().data(out, in, start, length, end);
             connection.flushSoon();
         }

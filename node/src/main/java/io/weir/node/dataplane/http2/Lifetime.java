@@ -5,7 +5,7 @@ import static io.netty.handler.codec.http2.Http2Error.SETTINGS_TIMEOUT;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.weir.node.dataplane.http2.Calm.FrameWatch;
+import io.weir.node.dataplane.http2.Calm.FrameInspector;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.loop.Timed;
 
@@ -76,7 +76,7 @@ final class Lifetime extends Timed {
             setDeadline(
                     draining == Draining.ANNOUNCED
                             ? LAST_STREAM_NANOS
-                            : connection.terms().idleNanos());
+                            : connection.settings().idleNanos());
         } else if (draining != Draining.ANNOUNCED) {
             timer.clear(this);
         }
@@ -96,11 +96,11 @@ final class Lifetime extends Timed {
 
     void onPingAck(long data) {
         if (draining == Draining.ANNOUNCED && data == DRAINING_PING) {
-            tellLastStream();
+            sendFinalGoAway();
         }
     }
 
-    private void tellLastStream() {
+    private void sendFinalGoAway() {
         draining = Draining.LAST_STREAM;
         connection.goAway(connection.connection().remote().lastStreamCreated());
         timer.clear(this);
@@ -118,28 +118,28 @@ final class Lifetime extends Timed {
         } else if (!settled) {
             connection.end(Http2Exception.connectionError(SETTINGS_TIMEOUT, "the settings were not acknowledged"));
         } else {
-            tellLastStream();
+            sendFinalGoAway();
         }
     }
 
     /** Enforces {@code timeouts.head} from the first to the last byte of a header block. One per connection. */
-    static final class HeadClock extends Timed {
+    static final class HeaderTimeout extends Timed {
         private final Http2ClientConnection connection;
-        private final FrameWatch watch;
+        private final FrameInspector watch;
         private boolean running;
 
-        HeadClock(Http2ClientConnection connection, FrameWatch watch) {
+        HeaderTimeout(Http2ClientConnection connection, FrameInspector watch) {
             this.connection = connection;
             this.watch = watch;
         }
 
         /** Inspects input before it is decoded. */
-        void look(ByteBuf in) throws Http2Exception {
-            watch.look(in);
+        void inspect(ByteBuf in) throws Http2Exception {
+            watch.inspect(in);
         }
 
         /** Starts or stops the timer after decoding. */
-        void follow() {
+        void update() {
             if (running != watch.inHead()) {
                 running = !running;
                 if (running) {
@@ -155,7 +155,7 @@ final class Lifetime extends Timed {
                     .traffic()
                     .loop()
                     .timer()
-                    .set(this, System.nanoTime() + connection.terms().headNanos());
+                    .set(this, System.nanoTime() + connection.settings().headNanos());
         }
 
         void stop() {
@@ -165,7 +165,7 @@ final class Lifetime extends Timed {
         @Override
         protected void onDeadline(long nowNanos) {
             if (connection.reads()) {
-                connection.headIsLate();
+                connection.onHeaderTimeout();
             } else { // the gateway itself has paused reading
                 start();
             }

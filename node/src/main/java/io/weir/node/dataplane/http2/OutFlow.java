@@ -14,19 +14,19 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.weir.node.dataplane.http2.OutStream.SendingOrder;
+import io.weir.node.dataplane.http2.OutStream.StreamScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A connection's outbound flow control (RFC 9113 §5.2). Data that fits is written at once, in one buffer with the head.
- * The rest waits in its {@link OutStream} and is sent in {@link SendingOrder}. Never flushes. Allocates a tenth as many
+ * The rest waits in its {@link OutStream} and is sent in {@link StreamScheduler}. Never flushes. Allocates a tenth as many
  * objects per frame as Netty's controller.
  */
 final class OutFlow implements Http2RemoteFlowController {
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey key;
-    private final FramesOut frames;
-    private final SendingOrder order = new SendingOrder();
+    private final FrameEncoder frames;
+    private final StreamScheduler order = new StreamScheduler();
     private @Nullable Http2ConnectionEncoder encoder;
     private @Nullable ChannelHandlerContext context;
     private int window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
@@ -35,7 +35,7 @@ final class OutFlow implements Http2RemoteFlowController {
     private boolean closed;
 
     /** @param key the stream property that holds the {@link ServedStream} */
-    OutFlow(Http2Connection connection, Http2Connection.PropertyKey key, FramesOut frames) {
+    OutFlow(Http2Connection connection, Http2Connection.PropertyKey key, FrameEncoder frames) {
         this.connection = connection;
         this.key = key;
         this.frames = frames;
@@ -73,7 +73,7 @@ final class OutFlow implements Http2RemoteFlowController {
         return known == null
                 ? Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE
                 : Math.min(
-                        OutStream.COPIED,
+                        OutStream.MAX_COPY_BYTES,
                         known.configuration().frameSizePolicy().maxFrameSize());
     }
 
@@ -88,7 +88,7 @@ final class OutFlow implements Http2RemoteFlowController {
         try {
             frames.head(bytes, to.stream.id(), fields, end && length == 0, most);
             if (fits && length > 0) {
-                FramesOut.data(bytes, to.stream.id(), length, end);
+                FrameEncoder.data(bytes, to.stream.id(), length, end);
                 bytes.writeBytes(in, start, length);
                 sent(to, length);
             }
@@ -122,8 +122,8 @@ final class OutFlow implements Http2RemoteFlowController {
         }
         to.ended = end;
         if (length <= mostPayload() && fits(to, length)) {
-            ByteBuf bytes = context().alloc().buffer(FramesOut.HEADER + length);
-            FramesOut.data(bytes, to.stream.id(), length, end);
+            ByteBuf bytes = context().alloc().buffer(FrameEncoder.HEADER + length);
+            FrameEncoder.data(bytes, to.stream.id(), length, end);
             bytes.writeBytes(in, start, length);
             sent(to, length);
             write(bytes);
@@ -203,13 +203,13 @@ final class OutFlow implements Http2RemoteFlowController {
             return;
         }
         Channel channel = context().channel();
-        for (int urgency = 0; urgency < SendingOrder.URGENCIES; urgency++) {
+        for (int urgency = 0; urgency < StreamScheduler.URGENCIES; urgency++) {
             OutStream next;
             while (window > 0 && channel.isWritable() && (next = order.next(urgency)) != null) {
                 if (next.canSend()) {
                     writeFrame(next);
                     order.addAgain(next);
-                    next.tellRoom();
+                    next.signalSpace();
                 }
             }
         }
@@ -222,8 +222,8 @@ final class OutFlow implements Http2RemoteFlowController {
         window -= length;
         uncounted += length;
         boolean last = from.ended && from.isEmpty();
-        ByteBuf header = context().alloc().buffer(FramesOut.HEADER);
-        FramesOut.data(header, from.stream.id(), length, last && from.trailers == null);
+        ByteBuf header = context().alloc().buffer(FrameEncoder.HEADER);
+        FrameEncoder.data(header, from.stream.id(), length, last && from.trailers == null);
         write(header);
         write(part);
         if (!last) {
@@ -323,7 +323,7 @@ final class OutFlow implements Http2RemoteFlowController {
     public void updateDependencyTree(int child, int parent, short weight, boolean exclusive) {}
 
     /** Encodes HEADERS and DATA frames (RFC 9113 §6.1, §6.2) so that a response's frames can share a buffer. One per connection. */
-    static final class FramesOut {
+    static final class FrameEncoder {
         /** The frame header size. */
         static final int HEADER = 9;
 
@@ -332,7 +332,7 @@ final class OutFlow implements Http2RemoteFlowController {
 
         private final Http2HeadersEncoder hpack;
 
-        FramesOut(Http2HeadersEncoder hpack) {
+        FrameEncoder(Http2HeadersEncoder hpack) {
             this.hpack = hpack;
         }
 

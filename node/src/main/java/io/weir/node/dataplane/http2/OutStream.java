@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A stream's output queued behind a closed window or a busy connection. Confined to its loop. */
 final class OutStream {
     /** Parts up to this size are copied, so that they do not pin a larger buffer. */
-    static final int COPIED = 16 * 1024;
+    static final int MAX_COPY_BYTES = 16 * 1024;
 
     /** The high-water mark; writing resumes at half of it. */
     static final int MAX_WAITING = 64 * 1024;
@@ -28,11 +28,11 @@ final class OutStream {
     int waiting;
     int urgency = PriorityHeader.DEFAULT_URGENCY;
     /** Whether it is interleaved frame by frame, instead of sending all available data in one run. */
-    boolean takesTurns = true;
+    boolean incremental = true;
 
     boolean ended;
-    /** Whether it is in the {@link SendingOrder}. */
-    boolean inLine;
+    /** Whether it is in the {@link StreamScheduler}. */
+    boolean scheduled;
 
     boolean full;
     long sent;
@@ -60,14 +60,14 @@ final class OutStream {
 
     void add(ByteBufAllocator allocator, ByteBuf in, int start, int length) {
         waiting += length;
-        if (length > COPIED) {
+        if (length > MAX_COPY_BYTES) {
             open = null;
             parts.addLast(in.retainedSlice(start, length));
             return;
         }
         ByteBuf to = open;
         if (to == null || to.writableBytes() < length) {
-            to = allocator.buffer(Math.max(length, parts.isEmpty() ? length : COPIED));
+            to = allocator.buffer(Math.max(length, parts.isEmpty() ? length : MAX_COPY_BYTES));
             open = to;
             parts.addLast(to);
         }
@@ -89,7 +89,7 @@ final class OutStream {
     }
 
     /** Signals free space after a send. */
-    void tellRoom() {
+    void signalSpace() {
         if (full && waiting <= MAX_WAITING / 2) {
             full = false;
             onRoom.run();
@@ -108,7 +108,7 @@ final class OutStream {
      * Picks a connection's next stream among those with data and window. Higher urgency goes first (RFC 9218 §10). Within
      * one urgency, incremental streams rotate frame by frame, alternating with the current non-incremental one.
      */
-    static final class SendingOrder {
+    static final class StreamScheduler {
         static final int URGENCIES = 8;
 
         /** Queues by urgency, for incremental and non-incremental streams. */
@@ -127,21 +127,21 @@ final class OutStream {
         }
 
         private ArrayDeque<OutStream> line(OutStream stream) {
-            return (stream.takesTurns ? turns : whole)[stream.urgency];
+            return (stream.incremental ? turns : whole)[stream.urgency];
         }
 
         /** Enqueues the stream if it can send. */
         void add(OutStream stream) {
-            if (!stream.inLine && stream.canSend()) {
-                stream.inLine = true;
+            if (!stream.scheduled && stream.canSend()) {
+                stream.scheduled = true;
                 line(stream).addLast(stream);
             }
         }
 
         /** Requeues a stream after a frame. A non-incremental one keeps its place. */
         void addAgain(OutStream stream) {
-            if (!stream.takesTurns && !stream.inLine && stream.canSend()) {
-                stream.inLine = true;
+            if (!stream.incremental && !stream.scheduled && stream.canSend()) {
+                stream.scheduled = true;
                 line(stream).addFirst(stream);
             } else {
                 add(stream);
@@ -150,12 +150,12 @@ final class OutStream {
 
         /** Changes the priority, including that of queued data. */
         void prioritise(OutStream stream, int urgency, boolean takesTurns) {
-            if (stream.inLine) {
+            if (stream.scheduled) {
                 line(stream).remove(stream);
             }
             stream.urgency = urgency;
-            stream.takesTurns = takesTurns;
-            if (stream.inLine) {
+            stream.incremental = takesTurns;
+            if (stream.scheduled) {
                 line(stream).addLast(stream);
             }
         }
@@ -167,7 +167,7 @@ final class OutStream {
             wholeWasLast = fromWhole;
             OutStream next = (fromWhole ? whole : turns)[urgency].pollFirst();
             if (next != null) {
-                next.inLine = false;
+                next.scheduled = false;
             }
             return next;
         }

@@ -106,7 +106,7 @@ final class ServedStream extends Timed implements ClientStream {
 
     @Override
     public void sendContinue() {
-        answer.goOn();
+        answer.sendContinue();
     }
 
     @Override
@@ -116,7 +116,7 @@ final class ServedStream extends Timed implements ClientStream {
 
     @Override
     public void sendLocal(HeadBytes head, byte[] content, int length) {
-        answer.own(head, Unpooled.wrappedBuffer(content), length);
+        answer.local(head, Unpooled.wrappedBuffer(content), length);
     }
 
     @Override
@@ -195,19 +195,19 @@ final class ServedStream extends Timed implements ClientStream {
     }
 
     /** Whether the whole response has been written. */
-    boolean isAnswered() {
+    boolean isResponseSent() {
         return out.ended && out.isEmpty();
     }
 
     /** Rejects a request whose headers exceeded the limit and were discarded. */
-    void refuse(Problem problem) {
+    void reject(Problem problem) {
         Exchange begun = connection.traffic().begin(this);
         exchange = begun;
         begun.reject(problem);
     }
 
     /** Called when the end of the response has been written. */
-    void onAnswered() {
+    void onResponseSent() {
         if (unread && !gone) {
             connection.reset(this, Http2Error.NO_ERROR);
         }
@@ -230,8 +230,8 @@ final class ServedStream extends Timed implements ClientStream {
         window.close();
         answer.mute();
         connection.traffic().loop().timer().remove(this);
-        if (isAnswered() && !unread) {
-            connection.calm().answered();
+        if (isResponseSent() && !unread) {
+            connection.floodLimits().streamCompleted();
         }
         out.drop();
         request.drop();
@@ -284,7 +284,7 @@ final class ServedStream extends Timed implements ClientStream {
 
     @Override
     public ListenerState.Settings settings() {
-        return connection.terms();
+        return connection.settings();
     }
 
     @Override

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 final class StreamErrors {
     private final Http2ClientConnection connection;
     private final Wire wire;
-    private final Calm calm;
+    private final Calm floodLimits;
     private final RecentStreams recent = new RecentStreams();
     private final SkippedStreams skipped = new SkippedStreams();
 
     StreamErrors(Http2ClientConnection connection, Wire wire, Calm calm) {
         this.connection = connection;
         this.wire = wire;
-        this.calm = calm;
+        this.floodLimits = calm;
     }
 
     void opened(int id) {
@@ -41,8 +41,8 @@ final class StreamErrors {
     }
 
     /** Counts a stream wasted by the client. */
-    void cameToNothing() throws Http2Exception {
-        if (!calm.reset()) {
+    void countWasted() throws Http2Exception {
+        if (!floodLimits.reset()) {
             throw tooMany();
         }
     }
@@ -61,23 +61,23 @@ final class StreamErrors {
         if (isClosed && wire.fields().undelivered() == id) {
             Http2Error code = skipped.has(id) ? PROTOCOL_ERROR : STREAM_CLOSED;
             connection.end(Http2Exception.connectionError(code, "HEADERS on a closed stream"));
-        } else if (!outbound && !calm.reset()) {
+        } else if (!outbound && !floodLimits.reset()) {
             connection.end(tooMany());
         } else if (stream == null && why instanceof HeaderListSizeException) {
-            refuseHead(own, id);
+            rejectHead(own, id);
         } else {
             reset(own, outbound, cause, why, stream);
         }
     }
 
     /** Rejects a header list that exceeds the limit, but not by enough to close the connection. */
-    private void refuseHead(ChannelHandlerContext own, int id) {
+    private void rejectHead(ChannelHandlerContext own, int id) {
         try {
             Http2Stream stream = wire.connection().remote().createStream(id, false);
             ServedStream served =
                     new ServedStream(connection, stream, wire.flow().initialWindowSize(), false);
             stream.setProperty(wire.key(), served);
-            served.refuse(HeadFault.TOO_LARGE.problem());
+            served.reject(HeadFault.TOO_LARGE.problem());
         } catch (Http2Exception e) {
             connection.onError(own, false, e);
         }

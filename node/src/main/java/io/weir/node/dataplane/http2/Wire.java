@@ -21,7 +21,7 @@ import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.fields.HeaderListReader.HeaderListDecoder;
 import io.weir.node.dataplane.fields.PriorityHeader;
-import io.weir.node.dataplane.http2.OutFlow.FramesOut;
+import io.weir.node.dataplane.http2.OutFlow.FrameEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ record Wire(
         HeaderListDecoder fields,
         Http2Settings settings) {
     /** Header lists up to this multiple of the head limit get a 431 response. */
-    private static final int FORGIVEN = 4;
+    private static final int HARD_LIMIT_FACTOR = 4;
 
     /** Bytes in flight across all streams; each stream also has its own window. */
     static final int CONNECTION_WINDOW = 16 * 1024 * 1024;
@@ -51,14 +51,15 @@ record Wire(
         connection.remote().maxActiveStreams(terms.streams());
         Http2Connection.PropertyKey key = connection.newKey();
         DefaultHttp2HeadersEncoder hpack = new DefaultHttp2HeadersEncoder(Sensitive.FIELDS);
-        OutFlow flow = new OutFlow(connection, key, new FramesOut(hpack));
+        OutFlow flow = new OutFlow(connection, key, new FrameEncoder(hpack));
         connection.remote().flowController(flow);
         // Refill the connection window at once, so that a stalled stream blocks no other.
         connection.local().flowController(new DefaultHttp2LocalFlowController(connection, 0.5f, true));
         Http2ConnectionEncoder encoder =
                 new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter(hpack));
         flow.encoder(encoder);
-        HeaderListDecoder fields = new HeaderListDecoder(traffic.fieldsReader(), (long) FORGIVEN * terms.headBytes());
+        HeaderListDecoder fields =
+                new HeaderListDecoder(traffic.fieldsReader(), (long) HARD_LIMIT_FACTOR * terms.headBytes());
         Http2ConnectionDecoder decoder = new DefaultHttp2ConnectionDecoder(
                 connection,
                 encoder,
@@ -128,11 +129,11 @@ record Wire(
     }
 
     /** Notifies streams and their connection of stream state changes. */
-    static final class StreamsClosed extends Http2ConnectionAdapter {
+    static final class StreamStateListener extends Http2ConnectionAdapter {
         private final Http2ClientConnection connection;
         private final Wire wire;
 
-        StreamsClosed(Http2ClientConnection connection, Wire wire) {
+        StreamStateListener(Http2ClientConnection connection, Wire wire) {
             this.connection = connection;
             this.wire = wire;
         }
@@ -146,7 +147,7 @@ record Wire(
         public void onStreamHalfClosed(Http2Stream stream) {
             ServedStream served = wire.served(stream);
             if (served != null && !stream.state().localSideOpen()) {
-                served.onAnswered();
+                served.onResponseSent();
             }
         }
 

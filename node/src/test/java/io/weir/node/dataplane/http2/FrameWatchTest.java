@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.weir.node.dataplane.http2.Calm.FrameWatch;
+import io.weir.node.dataplane.http2.Calm.FrameInspector;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.FramePeer;
@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 
 @DisplayName("Frames of a client as they arrive")
 final class FrameWatchTest {
-    private final FrameWatch watch = new FrameWatch(new Calm(System.nanoTime()));
+    private final FrameInspector watch = new FrameInspector(new Calm(System.nanoTime()));
 
     private void look(byte[] bytes) throws Http2Exception {
         ByteBuf in = Unpooled.wrappedBuffer(bytes);
-        watch.look(in);
+        watch.inspect(in);
         assertThat(in.readableBytes()).as("nothing is read away").isEqualTo(bytes.length);
     }
 
