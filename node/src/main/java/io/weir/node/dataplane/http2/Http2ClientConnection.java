@@ -23,7 +23,7 @@ import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
-import io.weir.node.dataplane.http2.Calm.FrameInspector;
+import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.http2.Lifetime.HeaderTimeout;
 import io.weir.node.dataplane.http2.Wire.StreamStateListener;
 import io.weir.node.dataplane.loop.Loop;
@@ -49,7 +49,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private final boolean counted;
     private final Wire wire;
     private final Runnable flush = this::flushNow;
-    private final Calm floodLimits = new Calm(System.nanoTime());
+    private final Http2FloodLimits floodLimits = new Http2FloodLimits(System.nanoTime());
     private final HeaderTimeout heads = new HeaderTimeout(this, new FrameInspector(floodLimits));
     private final StreamErrors errors;
     private final Lifetime lifetime;
@@ -362,7 +362,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return errors;
     }
 
-    Calm floodLimits() {
+    Http2FloodLimits floodLimits() {
         return floodLimits;
     }
 

@@ -5,7 +5,7 @@ import static io.netty.handler.codec.http2.Http2Error.SETTINGS_TIMEOUT;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.weir.node.dataplane.http2.Calm.FrameInspector;
+import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.loop.Timed;
 

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class StreamErrors {
     private final Http2ClientConnection connection;
     private final Wire wire;
-    private final Calm floodLimits;
+    private final Http2FloodLimits floodLimits;
     private final RecentStreams recent = new RecentStreams();
     private final SkippedStreams skipped = new SkippedStreams();
 
-    StreamErrors(Http2ClientConnection connection, Wire wire, Calm calm) {
+    StreamErrors(Http2ClientConnection connection, Wire wire, Http2FloodLimits calm) {
         this.connection = connection;
         this.wire = wire;
         this.floodLimits = calm;

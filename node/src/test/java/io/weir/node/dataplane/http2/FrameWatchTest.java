@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.weir.node.dataplane.http2.Calm.FrameInspector;
+import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.testkit.Frame;
 import io.weir.node.testkit.FrameClient;
 import io.weir.node.testkit.FramePeer;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 @DisplayName("Frames of a client as they arrive")
 final class FrameWatchTest {
-    private final FrameInspector watch = new FrameInspector(new Calm(System.nanoTime()));
+    private final FrameInspector watch = new FrameInspector(new Http2FloodLimits(System.nanoTime()));
 
     private void look(byte[] bytes) throws Http2Exception {
         ByteBuf in = Unpooled.wrappedBuffer(bytes);

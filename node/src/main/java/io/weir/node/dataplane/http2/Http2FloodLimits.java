@@ -12,7 +12,7 @@ import io.weir.node.decide.protect.Pace;
  * Per-connection limits on unproductive client activity (RFC 9113 §10.5). Each kind has a rate and burst far above what
  * legitimate clients reach.
  */
-final class Calm {
+final class Http2FloodLimits {
     /** PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA and the like. */
     private static final Pace OVERHEAD = Pace.of(1_000, 10_000);
 
@@ -28,7 +28,7 @@ final class Calm {
     private long overhead;
     private long resets;
 
-    Calm(long now) {
+    Http2FloodLimits(long now) {
         overhead = now;
         resets = now;
     }
@@ -77,7 +77,7 @@ final class Calm {
         private static final int SETTINGS_COST = 10;
         private static final int PING_COST = 2;
 
-        private final Calm floodLimits;
+        private final Http2FloodLimits floodLimits;
         /** Bytes to skip: the preface or the rest of a frame. */
         private int passing = PREFACE;
 
@@ -86,7 +86,7 @@ final class Calm {
         /** A header block is waiting for CONTINUATION. */
         private boolean awaitsContinuation;
 
-        FrameInspector(Calm calm) {
+        FrameInspector(Http2FloodLimits calm) {
             this.floodLimits = calm;
         }
 
