@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP/2 client connection (RFC 9113). Its streams are {@link ServedStream}s. {@link FramesIn} dispatches frames,
+ * An HTTP/2 client connection (RFC 9113). Its streams are {@link ServedStream}s. {@link ClientFrameListener} dispatches frames,
  * {@link StreamErrors} handles errors and {@link Lifetime} manages timeouts. Confined to its loop.
  */
 public final class Http2ClientConnection extends Http2ConnectionHandler implements OpenConnection {
@@ -84,7 +84,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         this.lifetime = new Lifetime(this, loop.timer());
         this.counted = counted;
         this.peer = new PeerResolver(gate, tls != null);
-        wire.decoder().frameListener(new FramesIn(this, wire));
+        wire.decoder().frameListener(new ClientFrameListener(this, wire));
         wire.connection().addListener(new StreamStateListener(this, wire));
         gracefulShutdownTimeoutMillis(TimeUnit.NANOSECONDS.toMillis(LingeringClose.NANOS));
     }

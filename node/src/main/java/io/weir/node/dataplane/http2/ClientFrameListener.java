@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /** Dispatches a connection's incoming frames to its streams. Netty has already checked the stream states. */
-final class FramesIn extends Http2EventAdapter {
+final class ClientFrameListener extends Http2EventAdapter {
     private static final byte PRIORITY_UPDATE = 0x10;
     private static final int EMPTY_COST = 10;
 
@@ -27,7 +27,7 @@ final class FramesIn extends Http2EventAdapter {
     private final Wire wire;
     private final EarlyPriorities early = new EarlyPriorities();
 
-    FramesIn(Http2ClientConnection connection, Wire wire) {
+    ClientFrameListener(Http2ClientConnection connection, Wire wire) {
         this.connection = connection;
         this.wire = wire;
     }
