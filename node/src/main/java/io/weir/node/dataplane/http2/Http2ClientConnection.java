@@ -23,8 +23,8 @@ import io.weir.node.dataplane.exchange.LingeringClose;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
+import io.weir.node.dataplane.http2.Http2ConnectionLifecycle.HeaderTimeout;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
-import io.weir.node.dataplane.http2.Lifetime.HeaderTimeout;
 import io.weir.node.dataplane.http2.Wire.StreamStateListener;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP/2 client connection (RFC 9113). Its streams are {@link ServedStream}s. {@link ClientFrameListener} dispatches frames,
- * {@link StreamErrors} handles errors and {@link Lifetime} manages timeouts. Confined to its loop.
+ * {@link StreamErrors} handles errors and {@link Http2ConnectionLifecycle} manages timeouts. Confined to its loop.
  */
 public final class Http2ClientConnection extends Http2ConnectionHandler implements OpenConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Http2ClientConnection.class);
@@ -52,7 +52,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private final Http2FloodLimits floodLimits = new Http2FloodLimits(System.nanoTime());
     private final HeaderTimeout heads = new HeaderTimeout(this, new FrameInspector(floodLimits));
     private final StreamErrors errors;
-    private final Lifetime lifetime;
+    private final Http2ConnectionLifecycle lifetime;
     private @Nullable ChannelHandlerContext context;
     private boolean inRead;
     private boolean flushing;
@@ -81,7 +81,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         this.tls = tls;
         this.wire = wire;
         this.errors = new StreamErrors(this, wire, floodLimits);
-        this.lifetime = new Lifetime(this, loop.timer());
+        this.lifetime = new Http2ConnectionLifecycle(this, loop.timer());
         this.counted = counted;
         this.peer = new PeerResolver(gate, tls != null);
         wire.decoder().frameListener(new ClientFrameListener(this, wire));
@@ -354,7 +354,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return closing;
     }
 
-    Lifetime lifetime() {
+    Http2ConnectionLifecycle lifetime() {
         return lifetime;
     }
 

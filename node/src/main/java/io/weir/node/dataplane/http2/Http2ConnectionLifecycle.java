@@ -13,7 +13,7 @@ import io.weir.node.dataplane.loop.Timed;
  * A connection's timeouts and graceful shutdown. Waits for the settings acknowledgement, then for streams; when
  * draining, for the client to receive GOAWAY and for the last stream (RFC 9113 §6.8).
  */
-final class Lifetime extends Timed {
+final class Http2ConnectionLifecycle extends Timed {
     /** Time allowed for one round trip. */
     private static final long LAST_STREAM_NANOS = 1_000_000_000L;
 
@@ -32,7 +32,7 @@ final class Lifetime extends Timed {
         LAST_STREAM
     }
 
-    Lifetime(Http2ClientConnection connection, LoopTimer timer) {
+    Http2ConnectionLifecycle(Http2ClientConnection connection, LoopTimer timer) {
         this.connection = connection;
         this.timer = timer;
     }
