@@ -370,7 +370,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         return traffic;
     }
 
-    OutFlow flow() {
+    OutboundFlowController flow() {
         return wire.flow();
     }
 

@@ -21,7 +21,7 @@ import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.fields.HeaderListReader.HeaderListDecoder;
 import io.weir.node.dataplane.fields.PriorityHeader;
-import io.weir.node.dataplane.http2.OutFlow.FrameEncoder;
+import io.weir.node.dataplane.http2.OutboundFlowController.FrameEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 record Wire(
         Http2Connection connection,
         Http2Connection.PropertyKey key,
-        OutFlow flow,
+        OutboundFlowController flow,
         Http2ConnectionDecoder decoder,
         Http2ConnectionEncoder encoder,
         HeaderListDecoder fields,
@@ -51,7 +51,7 @@ record Wire(
         connection.remote().maxActiveStreams(terms.streams());
         Http2Connection.PropertyKey key = connection.newKey();
         DefaultHttp2HeadersEncoder hpack = new DefaultHttp2HeadersEncoder(Sensitive.FIELDS);
-        OutFlow flow = new OutFlow(connection, key, new FrameEncoder(hpack));
+        OutboundFlowController flow = new OutboundFlowController(connection, key, new FrameEncoder(hpack));
         connection.remote().flowController(flow);
         // Refill the connection window at once, so that a stalled stream blocks no other.
         connection.local().flowController(new DefaultHttp2LocalFlowController(connection, 0.5f, true));

@@ -1,6 +1,6 @@
 /**
  * HTTP/2 client connections, with one exchange per stream. Netty handles frame parsing, HPACK and stream states; output
- * goes through {@link io.weir.node.dataplane.http2.OutFlow}. Start with {@link Http2ClientConnection}, then {@link
+ * goes through {@link io.weir.node.dataplane.http2.OutboundFlowController}. Start with {@link Http2ClientConnection}, then {@link
  * ServedStream}.
  */
 @NullMarked

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The rest waits in its {@link OutStream} and is sent in {@link StreamScheduler}. Never flushes. Allocates a tenth as many
  * objects per frame as Netty's controller.
  */
-final class OutFlow implements Http2RemoteFlowController {
+final class OutboundFlowController implements Http2RemoteFlowController {
     private final Http2Connection connection;
     private final Http2Connection.PropertyKey key;
     private final FrameEncoder frames;
@@ -35,7 +35,7 @@ final class OutFlow implements Http2RemoteFlowController {
     private boolean closed;
 
     /** @param key the stream property that holds the {@link ServedStream} */
-    OutFlow(Http2Connection connection, Http2Connection.PropertyKey key, FrameEncoder frames) {
+    OutboundFlowController(Http2Connection connection, Http2Connection.PropertyKey key, FrameEncoder frames) {
         this.connection = connection;
         this.key = key;
         this.frames = frames;
