@@ -193,7 +193,7 @@ final class ClientFrameListener extends Http2EventAdapter {
         }
 
         /** Applies a new stream's stored priority and drops lower ids, which can never open. */
-        void opened(int id, OutStream stream) {
+        void opened(int id, OutboundQueue stream) {
             int kept = 0;
             for (int i = 0; i < count; i++) {
                 if (ids[i] == id) {

@@ -21,11 +21,11 @@ final class Http2ResponseWriter {
     private static final Http2Headers CONTINUE = ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.cached("100"));
 
     private final Http2ClientConnection connection;
-    private final OutStream out;
+    private final OutboundQueue out;
     private @Nullable BodyReader chunks;
     private boolean mute;
 
-    Http2ResponseWriter(Http2ClientConnection connection, OutStream out) {
+    Http2ResponseWriter(Http2ClientConnection connection, OutboundQueue out) {
         this.connection = connection;
         this.out = out;
     }

@@ -14,12 +14,12 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.weir.node.dataplane.http2.OutStream.StreamScheduler;
+import io.weir.node.dataplane.http2.OutboundQueue.StreamScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A connection's outbound flow control (RFC 9113 §5.2). Data that fits is written at once, in one buffer with the head.
- * The rest waits in its {@link OutStream} and is sent in {@link StreamScheduler}. Never flushes. Allocates a tenth as many
+ * The rest waits in its {@link OutboundQueue} and is sent in {@link StreamScheduler}. Never flushes. Allocates a tenth as many
  * objects per frame as Netty's controller.
  */
 final class OutboundFlowController implements Http2RemoteFlowController {
@@ -41,7 +41,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         this.frames = frames;
     }
 
-    private @Nullable OutStream of(Http2Stream stream) {
+    private @Nullable OutboundQueue of(Http2Stream stream) {
         ServedStream served = stream.getProperty(key);
         return served == null ? null : served.out();
     }
@@ -73,12 +73,13 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         return known == null
                 ? Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE
                 : Math.min(
-                        OutStream.MAX_COPY_BYTES,
+                        OutboundQueue.MAX_COPY_BYTES,
                         known.configuration().frameSizePolicy().maxFrameSize());
     }
 
     /** Writes a head and the first body bytes, {@code in[start, start + length)}. */
-    void head(OutStream to, Http2Headers fields, ByteBuf in, int start, int length, boolean end) throws Http2Exception {
+    void head(OutboundQueue to, Http2Headers fields, ByteBuf in, int start, int length, boolean end)
+            throws Http2Exception {
         if (closed) {
             return;
         }
@@ -108,7 +109,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     }
 
     /** Writes a head on its own. */
-    void interim(OutStream to, Http2Headers fields) throws Http2Exception {
+    void interim(OutboundQueue to, Http2Headers fields) throws Http2Exception {
         if (closed) {
             return;
         }
@@ -116,7 +117,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     }
 
     /** Writes more of the body; may be empty to signal its end. */
-    void data(OutStream to, ByteBuf in, int start, int length, boolean end) {
+    void data(OutboundQueue to, ByteBuf in, int start, int length, boolean end) {
         if (to.ended || closed) {
             return;
         }
@@ -137,7 +138,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     }
 
     /** The end of the body, with trailers. */
-    void trailers(OutStream to, Http2Headers fields) throws Http2Exception {
+    void trailers(OutboundQueue to, Http2Headers fields) throws Http2Exception {
         if (to.ended || closed) {
             return;
         }
@@ -149,12 +150,12 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         }
     }
 
-    private void writeTrailers(OutStream to, Http2Headers fields) throws Http2Exception {
+    private void writeTrailers(OutboundQueue to, Http2Headers fields) throws Http2Exception {
         writeHead(to, fields, true);
         to.stream.closeLocalSide();
     }
 
-    private void writeHead(OutStream to, Http2Headers fields, boolean end) throws Http2Exception {
+    private void writeHead(OutboundQueue to, Http2Headers fields, boolean end) throws Http2Exception {
         ByteBuf bytes = context().alloc().buffer(256);
         try {
             frames.head(bytes, to.stream.id(), fields, end, mostPayload());
@@ -166,14 +167,14 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     }
 
     /** An end without data needs no window. */
-    private boolean fits(OutStream to, int length) {
+    private boolean fits(OutboundQueue to, int length) {
         return to.isEmpty()
                 && (length == 0
                         || length <= Math.min(to.window, window)
                                 && context().channel().isWritable());
     }
 
-    private void sent(OutStream to, int length) {
+    private void sent(OutboundQueue to, int length) {
         to.window -= length;
         to.sent += length;
         window -= length;
@@ -192,7 +193,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         known.write(bytes, known.voidPromise());
     }
 
-    void prioritise(OutStream stream, int urgency, boolean takesTurns) {
+    void prioritise(OutboundQueue stream, int urgency, boolean takesTurns) {
         order.prioritise(stream, urgency, takesTurns);
     }
 
@@ -204,7 +205,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         }
         Channel channel = context().channel();
         for (int urgency = 0; urgency < StreamScheduler.URGENCIES; urgency++) {
-            OutStream next;
+            OutboundQueue next;
             while (window > 0 && channel.isWritable() && (next = order.next(urgency)) != null) {
                 if (next.canSend()) {
                     writeFrame(next);
@@ -215,7 +216,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         }
     }
 
-    private void writeFrame(OutStream from) throws Http2Exception {
+    private void writeFrame(OutboundQueue from) throws Http2Exception {
         ByteBuf part = from.take(Math.min(mostPayload(), Math.min(from.window, window)));
         int length = part.readableBytes();
         from.window -= length;
@@ -247,7 +248,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
             window += delta;
             return;
         }
-        OutStream to = of(stream);
+        OutboundQueue to = of(stream);
         if (to != null) {
             if (delta > 0 && Integer.MAX_VALUE - delta < to.window) {
                 throw Http2Exception.streamError(stream.id(), FLOW_CONTROL_ERROR, "the stream's window is too large");
@@ -262,7 +263,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         int delta = newSize - initialWindow;
         initialWindow = newSize;
         connection.forEachActiveStream(stream -> {
-            OutStream to = of(stream);
+            OutboundQueue to = of(stream);
             if (to != null) {
                 if (delta > 0 && Integer.MAX_VALUE - delta < to.window) {
                     throw Http2Exception.connectionError(FLOW_CONTROL_ERROR, "a stream's window becomes too large");
@@ -284,19 +285,19 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         if (stream.id() == Http2CodecUtil.CONNECTION_STREAM_ID) {
             return window;
         }
-        OutStream to = of(stream);
+        OutboundQueue to = of(stream);
         return to == null ? initialWindow : to.window;
     }
 
     @Override
     public boolean hasFlowControlled(Http2Stream stream) {
-        OutStream to = of(stream);
+        OutboundQueue to = of(stream);
         return to != null && !to.isEmpty();
     }
 
     @Override
     public boolean isWritable(Http2Stream stream) {
-        OutStream to = of(stream);
+        OutboundQueue to = of(stream);
         return to != null && to.hasRoom();
     }
 

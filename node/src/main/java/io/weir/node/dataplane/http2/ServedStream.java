@@ -32,7 +32,7 @@ final class ServedStream extends Timed implements ClientStream {
 
     private final Http2ClientConnection connection;
     private final Http2Stream stream;
-    private final OutStream out;
+    private final OutboundQueue out;
     private final RequestIn request;
     private final Http2ResponseWriter answer;
     private final StreamWindow window = new StreamWindow(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
@@ -47,7 +47,7 @@ final class ServedStream extends Timed implements ClientStream {
         this.connection = connection;
         this.stream = stream;
         this.request = new RequestIn(stream.id(), webSocket);
-        this.out = new OutStream(stream, window, this::hasRoomAgain);
+        this.out = new OutboundQueue(stream, window, this::hasRoomAgain);
         this.answer = new Http2ResponseWriter(connection, out);
     }
 
@@ -55,7 +55,7 @@ final class ServedStream extends Timed implements ClientStream {
         return stream;
     }
 
-    OutStream out() {
+    OutboundQueue out() {
         return out;
     }
 

@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** A stream's output queued behind a closed window or a busy connection. Confined to its loop. */
-final class OutStream {
+final class OutboundQueue {
     /** Parts up to this size are copied, so that they do not pin a larger buffer. */
     static final int MAX_COPY_BYTES = 16 * 1024;
 
@@ -38,7 +38,7 @@ final class OutStream {
     long sent;
 
     /** @param onRoom called when the queue falls to the low-water mark */
-    OutStream(Http2Stream stream, int window, Runnable onRoom) {
+    OutboundQueue(Http2Stream stream, int window, Runnable onRoom) {
         this.stream = stream;
         this.window = window;
         this.onRoom = onRoom;
@@ -112,26 +112,26 @@ final class OutStream {
         static final int URGENCIES = 8;
 
         /** Queues by urgency, for incremental and non-incremental streams. */
-        private final ArrayDeque<OutStream>[] turns = lines();
+        private final ArrayDeque<OutboundQueue>[] turns = lines();
 
-        private final ArrayDeque<OutStream>[] whole = lines();
+        private final ArrayDeque<OutboundQueue>[] whole = lines();
         private boolean wholeWasLast;
 
         @SuppressWarnings({"unchecked", "rawtypes"})
-        private static ArrayDeque<OutStream>[] lines() {
-            ArrayDeque<OutStream>[] lines = new ArrayDeque[URGENCIES];
+        private static ArrayDeque<OutboundQueue>[] lines() {
+            ArrayDeque<OutboundQueue>[] lines = new ArrayDeque[URGENCIES];
             for (int i = 0; i < URGENCIES; i++) {
                 lines[i] = new ArrayDeque<>(0);
             }
             return lines;
         }
 
-        private ArrayDeque<OutStream> line(OutStream stream) {
+        private ArrayDeque<OutboundQueue> line(OutboundQueue stream) {
             return (stream.incremental ? turns : whole)[stream.urgency];
         }
 
         /** Enqueues the stream if it can send. */
-        void add(OutStream stream) {
+        void add(OutboundQueue stream) {
             if (!stream.scheduled && stream.canSend()) {
                 stream.scheduled = true;
                 line(stream).addLast(stream);
@@ -139,7 +139,7 @@ final class OutStream {
         }
 
         /** Requeues a stream after a frame. A non-incremental one keeps its place. */
-        void addAgain(OutStream stream) {
+        void addAgain(OutboundQueue stream) {
             if (!stream.incremental && !stream.scheduled && stream.canSend()) {
                 stream.scheduled = true;
                 line(stream).addFirst(stream);
@@ -149,7 +149,7 @@ final class OutStream {
         }
 
         /** Changes the priority, including that of queued data. */
-        void prioritise(OutStream stream, int urgency, boolean takesTurns) {
+        void prioritise(OutboundQueue stream, int urgency, boolean takesTurns) {
             if (stream.scheduled) {
                 line(stream).remove(stream);
             }
@@ -162,10 +162,10 @@ final class OutStream {
 
         /** Alternates between incremental and non-incremental streams, so that neither starves. */
         @Nullable
-        OutStream next(int urgency) {
+        OutboundQueue next(int urgency) {
             boolean fromWhole = turns[urgency].isEmpty() || !wholeWasLast && !whole[urgency].isEmpty();
             wholeWasLast = fromWhole;
-            OutStream next = (fromWhole ? whole : turns)[urgency].pollFirst();
+            OutboundQueue next = (fromWhole ? whole : turns)[urgency].pollFirst();
             if (next != null) {
                 next.scheduled = false;
             }
