@@ -3,7 +3,7 @@ package io.weir.node.dataplane.http1;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.exchange.Exchange;
-import io.weir.node.dataplane.http2.Preface;
+import io.weir.node.dataplane.http2.Http2Preface;
 import io.weir.node.dataplane.tls.TlsConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +45,8 @@ final class ProtocolDetector {
     }
 
     private boolean decide(ByteBuf in) {
-        Preface preface = Preface.of(in);
-        if (preface == Preface.UNDECIDED) {
+        Http2Preface preface = Http2Preface.of(in);
+        if (preface == Http2Preface.UNDECIDED) {
             if (!begun) { // the timeout starts at the first byte
                 begun = true;
                 connection.setDeadline(System.nanoTime() + connection.settings().headNanos());
@@ -54,7 +54,7 @@ final class ProtocolDetector {
             return false;
         }
         undecided = false;
-        if (preface == Preface.HTTP2) {
+        if (preface == Http2Preface.HTTP2) {
             connection.switchToHttp2(in);
             return false;
         }

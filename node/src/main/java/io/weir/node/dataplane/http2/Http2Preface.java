@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.weir.protocol.http.Octets;
 
 /** Detects the HTTP/2 connection preface (RFC 9113 §3.4). */
-public enum Preface {
+public enum Http2Preface {
     HTTP2,
     NONE,
     /** More bytes are needed. */
@@ -13,7 +13,7 @@ public enum Preface {
     private static final byte[] BYTES = Octets.ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 
     /** Classifies the first bytes of a connection. */
-    public static Preface of(ByteBuf in) {
+    public static Http2Preface of(ByteBuf in) {
         int length = Math.min(in.readableBytes(), BYTES.length);
         for (int i = 0; i < length; i++) {
             if (in.getByte(in.readerIndex() + i) != BYTES[i]) {
