@@ -26,14 +26,14 @@ import io.weir.protocol.http.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One client stream and its exchange. {@link RequestIn} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
+/** One client stream and its exchange. {@link Http2RequestBody} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
 final class ServedStream extends Timed implements ClientStream {
     private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
     private final Http2ClientConnection connection;
     private final Http2Stream stream;
     private final OutboundQueue out;
-    private final RequestIn request;
+    private final Http2RequestBody request;
     private final Http2ResponseWriter answer;
     private final StreamWindow window = new StreamWindow(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     private @Nullable Exchange exchange;
@@ -46,7 +46,7 @@ final class ServedStream extends Timed implements ClientStream {
     ServedStream(Http2ClientConnection connection, Http2Stream stream, int window, boolean webSocket) {
         this.connection = connection;
         this.stream = stream;
-        this.request = new RequestIn(stream.id(), webSocket);
+        this.request = new Http2RequestBody(stream.id(), webSocket);
         this.out = new OutboundQueue(stream, window, this::hasRoomAgain);
         this.answer = new Http2ResponseWriter(connection, out);
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Feeds one stream's request body to the exchange and buffers what it cannot consume yet. The buffer is bounded by the
  * stream window, which reopens as bytes are consumed.
  */
-final class RequestIn {
+final class Http2RequestBody {
 
     private final int stream;
     private final boolean webSocket;
@@ -29,7 +29,7 @@ final class RequestIn {
     private boolean received;
     private boolean feeding;
 
-    RequestIn(int stream, boolean webSocket) {
+    Http2RequestBody(int stream, boolean webSocket) {
         this.stream = stream;
         this.webSocket = webSocket;
     }
