@@ -52,7 +52,7 @@ final class ClientFrameListener extends Http2EventAdapter {
         wire.fields().delivered();
         Http2Stream stream = wire.connection().stream(id);
         HeaderListReader fields = (HeaderListReader) headers;
-        ServedStream known = wire.served(stream);
+        Http2ClientStream known = wire.served(stream);
         if (known == null) {
             request(stream, fields, end);
         } else {
@@ -70,7 +70,8 @@ final class ClientFrameListener extends Http2EventAdapter {
             throw Http2Exception.streamError(
                     stream.id(), Http2Error.PROTOCOL_ERROR, "%s", fault == null ? "no request" : fault);
         }
-        ServedStream served = new ServedStream(connection, stream, wire.flow().initialWindowSize(), webSocket);
+        Http2ClientStream served =
+                new Http2ClientStream(connection, stream, wire.flow().initialWindowSize(), webSocket);
         served.out().urgency = fields.urgency();
         served.out().incremental = fields.incremental();
         early.opened(stream.id(), served.out());
@@ -96,14 +97,14 @@ final class ClientFrameListener extends Http2EventAdapter {
         } else if (!end) {
             connection.floodLimits().overhead(EMPTY_COST);
         }
-        ServedStream served = wire.served(id);
+        Http2ClientStream served = wire.served(id);
         int length = data.readableBytes();
         return padding + (served == null ? length : served.onData(data, end));
     }
 
     @Override
     public void onRstStreamRead(ChannelHandlerContext context, int id, long code) throws Http2Exception {
-        ServedStream served = wire.served(id);
+        Http2ClientStream served = wire.served(id);
         if (served == null || !served.isResponseSent()) {
             connection.errors().countWasted();
         }
@@ -134,7 +135,7 @@ final class ClientFrameListener extends Http2EventAdapter {
         int from = payload.readerIndex() + Integer.BYTES;
         String value = payload.toString(from, payload.writerIndex() - from, StandardCharsets.US_ASCII);
         Http2Connection known = wire.connection();
-        ServedStream served = wire.served(prioritised);
+        Http2ClientStream served = wire.served(prioritised);
         if (served != null) {
             wire.flow()
                     .prioritise(

@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP/2 client connection (RFC 9113). Its streams are {@link ServedStream}s. {@link ClientFrameListener} dispatches frames,
+ * An HTTP/2 client connection (RFC 9113). Its streams are {@link Http2ClientStream}s. {@link ClientFrameListener} dispatches frames,
  * {@link StreamErrors} handles errors and {@link Http2ConnectionLifecycle} manages timeouts. Confined to its loop.
  */
 public final class Http2ClientConnection extends Http2ConnectionHandler implements OpenConnection {
@@ -192,7 +192,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     public void drain() {
         if (!closing && !lifetime.isDraining()) {
             lifetime.drain();
-            wire.forEachStream(ServedStream::onDrain);
+            wire.forEachStream(Http2ClientStream::onDrain);
         }
     }
 
@@ -275,7 +275,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
         }
     }
 
-    void reset(ServedStream served, Http2Error code) {
+    void reset(Http2ClientStream served, Http2Error code) {
         served.out().drop();
         if (closing) {
             return;

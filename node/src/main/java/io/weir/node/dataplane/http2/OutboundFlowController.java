@@ -34,7 +34,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     private long uncounted;
     private boolean closed;
 
-    /** @param key the stream property that holds the {@link ServedStream} */
+    /** @param key the stream property that holds the {@link Http2ClientStream} */
     OutboundFlowController(Http2Connection connection, Http2Connection.PropertyKey key, FrameEncoder frames) {
         this.connection = connection;
         this.key = key;
@@ -42,7 +42,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     }
 
     private @Nullable OutboundQueue of(Http2Stream stream) {
-        ServedStream served = stream.getProperty(key);
+        Http2ClientStream served = stream.getProperty(key);
         return served == null ? null : served.out();
     }
 

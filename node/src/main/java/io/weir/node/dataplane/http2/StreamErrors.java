@@ -74,8 +74,8 @@ final class StreamErrors {
     private void rejectHead(ChannelHandlerContext own, int id) {
         try {
             Http2Stream stream = wire.connection().remote().createStream(id, false);
-            ServedStream served =
-                    new ServedStream(connection, stream, wire.flow().initialWindowSize(), false);
+            Http2ClientStream served =
+                    new Http2ClientStream(connection, stream, wire.flow().initialWindowSize(), false);
             stream.setProperty(wire.key(), served);
             served.reject(HeadFault.TOO_LARGE.problem());
         } catch (Http2Exception e) {
@@ -89,7 +89,7 @@ final class StreamErrors {
             Throwable cause,
             StreamException why,
             @Nullable Http2Stream stream) {
-        ServedStream served = stream == null ? null : wire.served(stream);
+        Http2ClientStream served = stream == null ? null : wire.served(stream);
         if (served != null) {
             served.out().drop();
         }

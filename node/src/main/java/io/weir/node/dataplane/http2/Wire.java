@@ -81,28 +81,28 @@ record Wire(
 
     /** Null: there is no such stream, or no exchange on it. */
     @Nullable
-    ServedStream served(int id) {
+    Http2ClientStream served(int id) {
         Http2Stream stream = connection.stream(id);
         return stream == null ? null : served(stream);
     }
 
     /** Null: there is no exchange on it. */
     @Nullable
-    ServedStream served(Http2Stream stream) {
+    Http2ClientStream served(Http2Stream stream) {
         return stream.getProperty(key);
     }
 
     /** Releases all exchanges. */
     void closeStreams() {
-        forEachStream(ServedStream::onClosed);
+        forEachStream(Http2ClientStream::onClosed);
     }
 
     /** Iterates over a copy of the open streams, so the action may close them. */
-    void forEachStream(Consumer<ServedStream> action) {
-        List<ServedStream> all = new ArrayList<>();
+    void forEachStream(Consumer<Http2ClientStream> action) {
+        List<Http2ClientStream> all = new ArrayList<>();
         try {
             connection.forEachActiveStream(stream -> {
-                ServedStream served = served(stream);
+                Http2ClientStream served = served(stream);
                 if (served != null) {
                     all.add(served);
                 }
@@ -145,7 +145,7 @@ record Wire(
 
         @Override
         public void onStreamHalfClosed(Http2Stream stream) {
-            ServedStream served = wire.served(stream);
+            Http2ClientStream served = wire.served(stream);
             if (served != null && !stream.state().localSideOpen()) {
                 served.onResponseSent();
             }
@@ -153,7 +153,7 @@ record Wire(
 
         @Override
         public void onStreamClosed(Http2Stream stream) {
-            ServedStream served = wire.served(stream);
+            Http2ClientStream served = wire.served(stream);
             if (served != null) {
                 served.onClosed();
             }

@@ -1,7 +1,7 @@
 /**
  * HTTP/2 client connections, with one exchange per stream. Netty handles frame parsing, HPACK and stream states; output
  * goes through {@link io.weir.node.dataplane.http2.OutboundFlowController}. Start with {@link Http2ClientConnection}, then {@link
- * ServedStream}.
+ * Http2ClientStream}.
  */
 @NullMarked
 package io.weir.node.dataplane.http2;

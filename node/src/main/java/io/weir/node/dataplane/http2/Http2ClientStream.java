@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One client stream and its exchange. {@link Http2RequestBody} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
-final class ServedStream extends Timed implements ClientStream {
+final class Http2ClientStream extends Timed implements ClientStream {
     private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
     private final Http2ClientConnection connection;
@@ -43,7 +43,7 @@ final class ServedStream extends Timed implements ClientStream {
     private long sentBefore;
 
     /** @param webSocket whether its data is WebSocket data, which is held until the handshake response */
-    ServedStream(Http2ClientConnection connection, Http2Stream stream, int window, boolean webSocket) {
+    Http2ClientStream(Http2ClientConnection connection, Http2Stream stream, int window, boolean webSocket) {
         this.connection = connection;
         this.stream = stream;
         this.request = new Http2RequestBody(stream.id(), webSocket);
