@@ -24,10 +24,10 @@ final class ClientFrameListener extends Http2EventAdapter {
     private static final int EMPTY_COST = 10;
 
     private final Http2ClientConnection connection;
-    private final Wire wire;
+    private final Http2ServerCodec wire;
     private final EarlyPriorities early = new EarlyPriorities();
 
-    ClientFrameListener(Http2ClientConnection connection, Wire wire) {
+    ClientFrameListener(Http2ClientConnection connection, Http2ServerCodec wire) {
         this.connection = connection;
         this.wire = wire;
     }

@@ -25,7 +25,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.http2.Http2ConnectionLifecycle.HeaderTimeout;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
-import io.weir.node.dataplane.http2.Wire.StreamStateListener;
+import io.weir.node.dataplane.http2.Http2ServerCodec.StreamStateListener;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.tls.TlsConnection;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private final @Nullable TlsConnection tls;
     private final PeerResolver peer;
     private final boolean counted;
-    private final Wire wire;
+    private final Http2ServerCodec wire;
     private final Runnable flush = this::flushNow;
     private final Http2FloodLimits floodLimits = new Http2FloodLimits(System.nanoTime());
     private final HeaderTimeout heads = new HeaderTimeout(this, new FrameInspector(floodLimits));
@@ -66,14 +66,18 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
             ListenerState gate,
             @Nullable TlsConnection tls) {
         Http2ClientConnection connection =
-                new Http2ClientConnection(traffic, gate, tls, counted, Wire.of(traffic, gate.settings()));
+                new Http2ClientConnection(traffic, gate, tls, counted, Http2ServerCodec.of(traffic, gate.settings()));
         traffic.handedOver(before, connection);
         traffic.loop().recorder().http2Connection(true);
         return connection;
     }
 
     private Http2ClientConnection(
-            LoopExchanges traffic, ListenerState gate, @Nullable TlsConnection tls, boolean counted, Wire wire) {
+            LoopExchanges traffic,
+            ListenerState gate,
+            @Nullable TlsConnection tls,
+            boolean counted,
+            Http2ServerCodec wire) {
         super(wire.decoder(), wire.encoder(), wire.settings(), true, false);
         this.traffic = traffic;
         this.loop = traffic.loop();
@@ -93,7 +97,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     public void handlerAdded(ChannelHandlerContext newContext) throws Exception {
         context = newContext;
         super.handlerAdded(newContext); // sends the settings
-        widen(connection().connectionStream(), Wire.CONNECTION_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        widen(connection().connectionStream(), Http2ServerCodec.CONNECTION_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
         lifetime.setDeadline(gate.settings().headNanos());
         flushSoon();
         if (traffic.draining()) {

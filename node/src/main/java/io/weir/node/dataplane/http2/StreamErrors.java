@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamErrors {
     private final Http2ClientConnection connection;
-    private final Wire wire;
+    private final Http2ServerCodec wire;
     private final Http2FloodLimits floodLimits;
     private final RecentStreams recent = new RecentStreams();
     private final SkippedStreams skipped = new SkippedStreams();
 
-    StreamErrors(Http2ClientConnection connection, Wire wire, Http2FloodLimits calm) {
+    StreamErrors(Http2ClientConnection connection, Http2ServerCodec wire, Http2FloodLimits calm) {
         this.connection = connection;
         this.wire = wire;
         this.floodLimits = calm;

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The Netty HTTP/2 components of one client connection. */
-record Wire(
+record Http2ServerCodec(
         Http2Connection connection,
         Http2Connection.PropertyKey key,
         OutboundFlowController flow,
@@ -46,7 +46,7 @@ record Wire(
     /** RFC 8441 §3. */
     private static final char ENABLE_CONNECT_PROTOCOL = 8;
 
-    static Wire of(LoopExchanges traffic, ListenerState.Settings terms) {
+    static Http2ServerCodec of(LoopExchanges traffic, ListenerState.Settings terms) {
         DefaultHttp2Connection connection = new DefaultHttp2Connection(true);
         connection.remote().maxActiveStreams(terms.streams());
         Http2Connection.PropertyKey key = connection.newKey();
@@ -68,7 +68,7 @@ record Wire(
                 true,
                 true,
                 false);
-        return new Wire(connection, key, flow, decoder, encoder, fields, settings(terms));
+        return new Http2ServerCodec(connection, key, flow, decoder, encoder, fields, settings(terms));
     }
 
     private static Http2Settings settings(ListenerState.Settings terms) {
@@ -131,9 +131,9 @@ record Wire(
     /** Notifies streams and their connection of stream state changes. */
     static final class StreamStateListener extends Http2ConnectionAdapter {
         private final Http2ClientConnection connection;
-        private final Wire wire;
+        private final Http2ServerCodec wire;
 
-        StreamStateListener(Http2ClientConnection connection, Wire wire) {
+        StreamStateListener(Http2ClientConnection connection, Http2ServerCodec wire) {
             this.connection = connection;
             this.wire = wire;
         }
