@@ -8,7 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
-import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.decide.proxy.ProxyHeader;
@@ -58,7 +58,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
             in.release();
             return;
         }
-        held = held == null ? in : BufferRoom.join(held, in);
+        held = held == null ? in : DirectBuffers.join(held, in);
         int count = Math.min(held.readableBytes(), ProxyHeaderReader.MAX_BYTES);
         ProxyReading reading = ProxyHeaderReader.read(ByteBufUtil.getBytes(held, held.readerIndex(), count));
         if (reading instanceof ProxyReading.Complete complete) {

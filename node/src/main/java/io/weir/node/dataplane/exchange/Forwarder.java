@@ -5,7 +5,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
-import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.Failure;
@@ -170,7 +170,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
 
     /** Whether to keep reading. A response that others need is buffered for a slow client while memory allows. */
     boolean canReadMore() {
-        return exchange.client().isWritable() || exchange.isNeededByOthers() && BufferRoom.isLeft();
+        return exchange.client().isWritable() || exchange.isNeededByOthers() && DirectBuffers.isLeft();
     }
 
     /** Called when translations have processed all they can. {@code waits}: asynchronous work is pending. */

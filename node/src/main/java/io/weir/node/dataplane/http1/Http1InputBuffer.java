@@ -2,7 +2,7 @@ package io.weir.node.dataplane.http1;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.exchange.Exchange;
-import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.loop.DirectBuffers;
 import org.jspecify.annotations.Nullable;
 
 /** Buffers a connection's unconsumed input and feeds it to successive exchanges. Stops reading when too much is buffered. */
@@ -21,7 +21,7 @@ final class Http1InputBuffer {
     /** Takes ownership of the buffer and returns all pending input. */
     ByteBuf add(ByteBuf in) {
         ByteBuf before = pending;
-        ByteBuf all = before == null ? in : BufferRoom.join(before, in);
+        ByteBuf all = before == null ? in : DirectBuffers.join(before, in);
         pending = all;
         return all;
     }

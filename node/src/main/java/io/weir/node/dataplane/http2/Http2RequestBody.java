@@ -6,8 +6,8 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.exchange.Exchange;
-import io.weir.node.dataplane.loop.BufferRoom;
 import io.weir.node.dataplane.loop.Chunks;
+import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import java.util.List;
@@ -62,7 +62,7 @@ final class Http2RequestBody {
             throw malformed();
         }
         ByteBuf before = pending;
-        ByteBuf all = before == null ? data.retain() : BufferRoom.join(before, data.retain());
+        ByteBuf all = before == null ? data.retain() : DirectBuffers.join(before, data.retain());
         pending = all;
         int waiting = all.readableBytes();
         if (ended) {

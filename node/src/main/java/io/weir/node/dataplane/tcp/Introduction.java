@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.tls.HelloHandler.Alert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.decide.tls.HelloReader;
@@ -98,7 +98,7 @@ final class Introduction {
                 return;
             }
             ByteBuf before = held;
-            held = before == null ? in : BufferRoom.join(before, in);
+            held = before == null ? in : DirectBuffers.join(before, in);
             HelloReading reading = HelloReader.read(ByteBufUtil.getBytes(held));
             if (reading instanceof HelloReading.Complete complete) {
                 done = true;

@@ -9,7 +9,7 @@ import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
-import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tcp.TcpAttempts.BackendHeader;
@@ -209,7 +209,7 @@ public final class TcpConnection implements OpenConnection {
     /** Handles bytes received before or after relaying. */
     void onBytes(TcpSide side, ByteBuf in) {
         if (side == client && (phase == Phase.START || phase == Phase.CONNECT)) {
-            pending = pending == null ? in : BufferRoom.join(pending, in);
+            pending = pending == null ? in : DirectBuffers.join(pending, in);
         } else {
             in.release();
         }

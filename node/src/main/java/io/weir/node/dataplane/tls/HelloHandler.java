@@ -7,7 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
-import io.weir.node.dataplane.loop.BufferRoom;
+import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.tls.TlsPorts.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.decide.tls.HelloReader;
@@ -45,7 +45,7 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         ByteBuf before = held;
-        held = before == null ? in : BufferRoom.join(before, in);
+        held = before == null ? in : DirectBuffers.join(before, in);
         HelloReading reading = HelloReader.read(ByteBufUtil.getBytes(held));
         if (reading instanceof HelloReading.Complete complete) {
             choose(context, complete.hello());
