@@ -170,7 +170,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
 
     /** Whether to keep reading. A response that others need is buffered for a slow client while memory allows. */
     boolean canReadMore() {
-        return exchange.client().isWritable() || exchange.isNeededByOthers() && DirectBuffers.isLeft();
+        return exchange.client().isWritable() || exchange.isNeededByOthers() && DirectBuffers.hasRoom();
     }
 
     /** Called when translations have processed all they can. {@code waits}: asynchronous work is pending. */
@@ -337,7 +337,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
         }
         endTranslation();
         leave();
-        loop.counters().answered(endpoint().status());
+        loop.counters().tunnelOpened(endpoint().status());
         exchange.enter(Phase.TUNNEL);
         exchange.snapshot = Snapshot.EMPTY; // it may outlive many revisions
         exchange.record.status = head.status();

@@ -15,7 +15,7 @@ public final class DirectBuffers {
     private DirectBuffers() {}
 
     /** Whether there is room for optional buffering. Costs one counter read. */
-    public static boolean isLeft() {
+    public static boolean hasRoom() {
         return PlatformDependent.usedDirectMemory() < MAX_KEPT;
     }
 

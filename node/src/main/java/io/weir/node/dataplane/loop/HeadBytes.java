@@ -33,14 +33,14 @@ public final class HeadBytes {
 
     public HeadBytes add(byte[] source, int start, int end) {
         int count = end - start;
-        room(count);
+        ensureCapacity(count);
         System.arraycopy(source, start, bytes, length, count);
         length += count;
         return this;
     }
 
     public HeadBytes add(char ascii) {
-        room(1);
+        ensureCapacity(1);
         bytes[length++] = (byte) ascii;
         return this;
     }
@@ -48,7 +48,7 @@ public final class HeadBytes {
     /** Characters up to U+00FF. */
     public HeadBytes add(String latin1) {
         int count = latin1.length();
-        room(count);
+        ensureCapacity(count);
         for (int i = 0; i < count; i++) {
             bytes[length++] = (byte) latin1.charAt(i);
         }
@@ -57,14 +57,14 @@ public final class HeadBytes {
 
     /** @param value 0 or more */
     public HeadBytes number(long value) {
-        room(Digits.MAX);
+        ensureCapacity(Digits.MAX);
         length = Digits.write(bytes, length, value);
         return this;
     }
 
     /** Without leading zeros. */
     public HeadBytes hex(long value) {
-        room(Digits.MAX);
+        ensureCapacity(Digits.MAX);
         int digits = Math.max(1, (67 - Long.numberOfLeadingZeros(value)) / 4);
         for (int i = digits - 1; i >= 0; i--) {
             bytes[length++] = HEX[(int) (value >>> (i * 4)) & 15];
@@ -73,13 +73,13 @@ public final class HeadBytes {
     }
 
     public HeadBytes line() {
-        room(2);
+        ensureCapacity(2);
         bytes[length++] = '\r';
         bytes[length++] = '\n';
         return this;
     }
 
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         if (bytes.length - length < more) {
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
         }

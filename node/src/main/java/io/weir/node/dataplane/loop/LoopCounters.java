@@ -15,7 +15,7 @@ public final class LoopCounters implements LoopLoad {
     private int[] inFlight = new int[0];
     private long[] successes = new long[0];
     private long[] failures = new long[0];
-    private int[] run = new int[0];
+    private int[] consecutiveFailures = new int[0];
 
     @Override
     public int inFlight(EndpointStatus endpoint) {
@@ -38,22 +38,22 @@ public final class LoopCounters implements LoopLoad {
     }
 
     /** Records a success for a tunnel, which stays in flight. */
-    public void answered(EndpointStatus endpoint) {
+    public void tunnelOpened(EndpointStatus endpoint) {
         int slot = endpoint.slot();
         successes[slot]++;
-        run[slot] = 0;
+        consecutiveFailures[slot] = 0;
     }
 
     public void succeeded(EndpointStatus endpoint) {
         ended(endpoint);
-        proved(endpoint);
+        countSuccess(endpoint);
     }
 
     /** Records a success while the connection stays in flight. */
-    public void proved(EndpointStatus endpoint) {
+    public void countSuccess(EndpointStatus endpoint) {
         int slot = endpoint.slot();
         successes[slot]++;
-        run[slot] = 0;
+        consecutiveFailures[slot] = 0;
     }
 
     /** Calls {@code ejected} each time the consecutive failures reach the upstream's threshold. */
@@ -61,8 +61,8 @@ public final class LoopCounters implements LoopLoad {
         int slot = endpoint.status().slot();
         inFlight[slot]--;
         failures[slot]++;
-        run[slot]++;
-        if (mostInARow > 0 && run[slot] % mostInARow == 0) {
+        consecutiveFailures[slot]++;
+        if (mostInARow > 0 && consecutiveFailures[slot] % mostInARow == 0) {
             ejected.accept(endpoint.status());
         }
     }
@@ -73,7 +73,7 @@ public final class LoopCounters implements LoopLoad {
         inFlight = Arrays.copyOf(inFlight, size);
         successes = Arrays.copyOf(successes, size);
         failures = Arrays.copyOf(failures, size);
-        run = Arrays.copyOf(run, size);
+        consecutiveFailures = Arrays.copyOf(consecutiveFailures, size);
     }
 
     /** Adds each endpoint's counts to {@code sink} and resets successes and failures. */
@@ -81,7 +81,8 @@ public final class LoopCounters implements LoopLoad {
         for (int slot = 0; slot < endpoints.length; slot++) {
             EndpointStatus endpoint = endpoints[slot];
             if (endpoint != null) {
-                sink.add(new EndpointObservation(endpoint, inFlight[slot], successes[slot], failures[slot], run[slot]));
+                sink.add(new EndpointObservation(
+                        endpoint, inFlight[slot], successes[slot], failures[slot], consecutiveFailures[slot]));
                 successes[slot] = 0;
                 failures[slot] = 0;
             }

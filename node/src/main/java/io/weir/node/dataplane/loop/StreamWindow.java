@@ -36,7 +36,7 @@ public final class StreamWindow {
      */
     public int taken(int bytes, boolean idle) {
         taken += bytes;
-        if (!idle || taken < size / 2 || size >= MAX_BYTES || !DirectBuffers.isLeft()) {
+        if (!idle || taken < size / 2 || size >= MAX_BYTES || !DirectBuffers.hasRoom()) {
             return 0;
         }
         taken = 0;

@@ -117,7 +117,11 @@ public record Transports(
 
     private static Transports epoll() {
         return new Transports(
-                "epoll", LastingEpoll.newFactory(), EpollServerSocketChannel.class, EpollSocketChannel.class, true);
+                "epoll",
+                PatchedEpollHandler.newFactory(),
+                EpollServerSocketChannel.class,
+                EpollSocketChannel.class,
+                true);
     }
 
     private static Transports nio() {
@@ -131,10 +135,10 @@ public record Transports(
      * ("epoll_ctl(..) failed with error(-2)") and loses the peer's data. Here it stays registered with only {@code
      * EPOLLET}, so that a hung-up connection does not spin its loop either.
      */
-    private static final class LastingEpoll implements IoHandler {
+    private static final class PatchedEpollHandler implements IoHandler {
         private final IoHandler epoll;
 
-        private LastingEpoll(IoHandler epoll) {
+        private PatchedEpollHandler(IoHandler epoll) {
             this.epoll = epoll;
         }
 
@@ -144,11 +148,11 @@ public record Transports(
         }
 
         private static IoHandler handler(IoHandlerFactory factory, ThreadAwareExecutor executor) {
-            return new LastingEpoll(factory.newHandler(executor));
+            return new PatchedEpollHandler(factory.newHandler(executor));
         }
 
         /** A registration whose interest set is never empty. */
-        private record Lasting(IoRegistration registration) implements IoRegistration {
+        private record PersistentRegistration(IoRegistration registration) implements IoRegistration {
             @Override
             @SuppressWarnings("TypeParameterUnusedInFormals") // follows Netty's signature
             public <T> T attachment() {
@@ -173,7 +177,7 @@ public record Transports(
 
         @Override
         public IoRegistration register(IoHandle handle) throws Exception {
-            return new Lasting(epoll.register(handle));
+            return new PersistentRegistration(epoll.register(handle));
         }
 
         @Override

@@ -138,7 +138,7 @@ final class TcpAttempts {
         private void reached() {
             current = null;
             reached = target;
-            loop.counters().proved(target.status());
+            loop.counters().countSuccess(target.status());
             connection.onReached(side);
         }
     }
