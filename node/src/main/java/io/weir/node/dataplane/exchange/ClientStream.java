@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
@@ -58,7 +58,7 @@ public interface ClientStream {
     void sendInterim(ParsedResponse head);
 
     /** Sends a complete local response with body {@code content[0, length)}. */
-    void sendLocal(HeadBytes head, byte[] content, int length);
+    void sendLocal(HeadBuffer head, byte[] content, int length);
 
     /** Sends an upstream head and the first body bytes, {@code in[start, start + length)}. */
     void sendHead(ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended);

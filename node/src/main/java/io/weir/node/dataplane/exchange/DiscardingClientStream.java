@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.protocol.http.HeaderName;
@@ -137,7 +137,7 @@ final class DiscardingClientStream extends Timed implements ClientStream {
     public void sendInterim(ParsedResponse head) {}
 
     @Override
-    public void sendLocal(HeadBytes head, byte[] content, int length) {}
+    public void sendLocal(HeadBuffer head, byte[] content, int length) {}
 
     @Override
     public void sendHead(

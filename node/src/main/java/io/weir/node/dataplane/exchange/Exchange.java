@@ -9,7 +9,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges.AcmeChallengeResponder;
 import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestHeadWriter.RepeatedHead;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.CoreContext;
@@ -509,7 +509,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         boolean drained = unread && !expectsContinue && body.left() <= MAX_DRAINED;
         keepAlive &= !unread || drained;
         record.status = newStatus;
-        HeadBytes out = loop.headBytes();
+        HeadBuffer out = loop.headBytes();
         ResponseHeadWriter.writeLocal(out, newStatus, contentType, content.length, sheet, this, loop);
         boolean bodiless = request.method() == Method.HEAD || newStatus == 204 || newStatus == 304;
         int length = bodiless ? 0 : content.length;
@@ -724,7 +724,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     /** The loop's scratch space for a head. */
-    public HeadBytes headBytes() {
+    public HeadBuffer headBytes() {
         return loop.headBytes();
     }
 

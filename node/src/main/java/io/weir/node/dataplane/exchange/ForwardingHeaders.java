@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -46,7 +46,7 @@ final class ForwardingHeaders {
      *
      * @param withheld bits of the headers to omit
      */
-    static void write(HeadBytes out, ParsedRequest request, ClientPeer peer, RequestId id, int withheld) {
+    static void write(HeadBuffer out, ParsedRequest request, ClientPeer peer, RequestId id, int withheld) {
         HeaderTable fields = request.headers();
         boolean proto = (withheld & PROTO) != 0;
         boolean host = (withheld & HOST) != 0 || request.authorityEnd() == request.authorityStart();
@@ -71,7 +71,7 @@ final class ForwardingHeaders {
         }
     }
 
-    private static void chain(HeadBytes out, ParsedRequest request, ClientPeer peer) {
+    private static void chain(HeadBuffer out, ParsedRequest request, ClientPeer peer) {
         HeaderTable fields = request.headers();
         out.add(FORWARDED_FOR);
         for (int field = 0; peer.trusted() && field < fields.count(); field++) {

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.grpc.GrpcTimeout;
@@ -124,7 +124,7 @@ final class GrpcCall {
     }
 
     /** Writes the remaining timeout, if the client set one. */
-    void writeTimeout(HeadBytes out, long nowNanos) {
+    void writeTimeout(HeadBuffer out, long nowNanos) {
         if (timed) {
             out.add(TIMEOUT_LINE)
                     .add(GrpcTimeout.format(Math.max(0, deadline - nowNanos)))

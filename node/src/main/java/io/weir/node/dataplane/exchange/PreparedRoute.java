@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Route.Action;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.decide.route.Relocation;
 import io.weir.node.state.RoutePlan;
 import io.weir.protocol.http.HeaderName;
@@ -126,7 +126,7 @@ final class PreparedRoute {
      * @param fields null if it has no headers
      * @param extra other lines being added
      */
-    void addMissing(HeadBytes out, byte[] buffer, @Nullable HeaderTable fields, byte[] extra, int extraLength) {
+    void addMissing(HeadBuffer out, byte[] buffer, @Nullable HeaderTable fields, byte[] extra, int extraLength) {
         VaryLine line = vary;
         if (line != null
                 && (fields == null || !line.isPresent(buffer, fields))
@@ -172,7 +172,7 @@ final class PreparedRoute {
             this.lower = Octets.ascii(name.toLowerCase(Locale.ROOT));
         }
 
-        void write(HeadBytes out) {
+        void write(HeadBuffer out) {
             out.add(BEGIN).add(name).line();
         }
 

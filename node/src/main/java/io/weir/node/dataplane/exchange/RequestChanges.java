@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.exchange.RequestHeadWriter.CookieLines;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
@@ -80,7 +80,7 @@ final class RequestChanges implements UpstreamRequest {
             int question = own.indexOf('?');
             return question < 0 ? own : own.substring(0, question);
         }
-        HeadBytes scratch = exchange.loop.headBytes().clear();
+        HeadBuffer scratch = exchange.loop.headBytes().clear();
         RequestHeadWriter.path(scratch, exchange.request, exchange.sheet());
         return text(scratch, 0);
     }
@@ -92,12 +92,12 @@ final class RequestChanges implements UpstreamRequest {
             int question = own.indexOf('?');
             return question < 0 ? "" : own.substring(question + 1);
         }
-        HeadBytes scratch = exchange.loop.headBytes().clear();
+        HeadBuffer scratch = exchange.loop.headBytes().clear();
         RequestHeadWriter.query(scratch, exchange.request, droppedParameters);
         return text(scratch, Math.min(1, scratch.length()));
     }
 
-    private static String text(HeadBytes from, int start) {
+    private static String text(HeadBuffer from, int start) {
         return new String(from.bytes(), start, from.length() - start, StandardCharsets.ISO_8859_1);
     }
 

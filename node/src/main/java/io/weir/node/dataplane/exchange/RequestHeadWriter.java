@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -31,7 +31,7 @@ final class RequestHeadWriter {
      * @param chunked whether the body is sent chunked
      * @param trailers whether the protocol carries response trailers, so that they are worth requesting
      */
-    static void write(HeadBytes out, Exchange exchange, boolean chunked, boolean trailers) {
+    static void write(HeadBuffer out, Exchange exchange, boolean chunked, boolean trailers) {
         ParsedRequest request = exchange.request;
         PreparedRoute sheet = exchange.sheet();
         RequestChanges changes = exchange.changes;
@@ -65,7 +65,7 @@ final class RequestHeadWriter {
         out.add(sheet.requestLines).line();
     }
 
-    private static void ownFields(HeadBytes out, List<RequestChanges.Header> fields) {
+    private static void ownFields(HeadBuffer out, List<RequestChanges.Header> fields) {
         for (int i = 0; i < fields.size(); i++) {
             RequestChanges.Header field = fields.get(i);
             out.add(field.name().toString()).add(NAME_END).add(field.value()).line();
@@ -82,7 +82,7 @@ final class RequestHeadWriter {
         return false;
     }
 
-    private static void target(HeadBytes out, Exchange exchange, PreparedRoute sheet) {
+    private static void target(HeadBuffer out, Exchange exchange, PreparedRoute sheet) {
         ParsedRequest request = exchange.request;
         String own = exchange.changes.ownTarget;
         if (own != null) {
@@ -94,7 +94,7 @@ final class RequestHeadWriter {
         query(out, request, exchange.changes.droppedParameters);
     }
 
-    static void path(HeadBytes out, ParsedRequest request, PreparedRoute sheet) {
+    static void path(HeadBuffer out, ParsedRequest request, PreparedRoute sheet) {
         int start = request.pathStart();
         int end = request.pathEnd();
         if (!sheet.rewrites) {
@@ -114,7 +114,7 @@ final class RequestHeadWriter {
         out.add(replacement, 0, kept).add(request.buffer(), rest, end);
     }
 
-    static void query(HeadBytes out, ParsedRequest request, List<String> dropped) {
+    static void query(HeadBuffer out, ParsedRequest request, List<String> dropped) {
         int end = request.queryEnd();
         if (request.queryStart() == end) {
             return;
@@ -154,7 +154,7 @@ final class RequestHeadWriter {
     }
 
     private static void fields(
-            HeadBytes out,
+            HeadBuffer out,
             ParsedRequest request,
             PreparedRoute sheet,
             RequestChanges changes,
@@ -260,7 +260,7 @@ final class RequestHeadWriter {
                     && COOKIE.matches(buffer, fields.nameStart(field), fields.nameEnd(field));
         }
 
-        static void write(HeadBytes out, ParsedRequest request, PreparedRoute sheet, RequestChanges changes) {
+        static void write(HeadBuffer out, ParsedRequest request, PreparedRoute sheet, RequestChanges changes) {
             if (changes.droppedCookies.isEmpty()) {
                 return;
             }
@@ -279,7 +279,7 @@ final class RequestHeadWriter {
         /** The value of a {@code Cookie} header without the dropped cookies; may be empty. */
         static String kept(Exchange exchange, int field) {
             ParsedRequest request = exchange.request;
-            HeadBytes scratch = exchange.loop.headBytes().clear();
+            HeadBuffer scratch = exchange.loop.headBytes().clear();
             line(
                     scratch,
                     request.buffer(),
@@ -292,7 +292,7 @@ final class RequestHeadWriter {
                     : new String(scratch.bytes(), LINE.length, end - LINE.length, StandardCharsets.ISO_8859_1);
         }
 
-        private static void line(HeadBytes out, byte[] buffer, int start, int end, List<String> dropped) {
+        private static void line(HeadBuffer out, byte[] buffer, int start, int end, List<String> dropped) {
             boolean began = false;
             int from = start;
             while (from < end) {

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.protocol.http.HeaderTable;
@@ -92,7 +92,7 @@ final class RequestId {
     }
 
     /** Writes the complete header line. */
-    void writeTo(HeadBytes out) {
+    void writeTo(HeadBuffer out) {
         out.add(header.lineStart()).add(bytes, 0, length).line();
     }
 

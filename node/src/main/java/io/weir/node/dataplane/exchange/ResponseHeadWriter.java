@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.exchange;
 
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.decide.route.Relocation;
 import io.weir.protocol.http.HeaderName;
@@ -44,7 +44,7 @@ public final class ResponseHeadWriter {
     }
 
     /** Writes an upstream head; {@code chunked} if the body is forwarded in chunks. */
-    public static void write(HeadBytes out, ParsedResponse head, boolean chunked, Exchange exchange) {
+    public static void write(HeadBuffer out, ParsedResponse head, boolean chunked, Exchange exchange) {
         PreparedRoute sheet = exchange.sheet;
         byte[] buffer = head.buffer();
         HeaderTable fields = head.headers();
@@ -90,7 +90,7 @@ public final class ResponseHeadWriter {
     }
 
     /** Forwards an interim head without its hop-by-hop headers. */
-    public static void writeInterim(HeadBytes out, ParsedResponse head) {
+    public static void writeInterim(HeadBuffer out, ParsedResponse head) {
         byte[] buffer = head.buffer();
         HeaderTable fields = head.headers();
         out.clear().add(VERSION).number(head.status()).add(' ');
@@ -104,7 +104,7 @@ public final class ResponseHeadWriter {
     }
 
     /** Uses the standard phrase if the upstream sent none (HTTP/2), because some clients require one. */
-    private static void reason(HeadBytes out, ParsedResponse head) {
+    private static void reason(HeadBuffer out, ParsedResponse head) {
         if (head.reasonEnd() > head.reasonStart()) {
             out.add(head.buffer(), head.reasonStart(), head.reasonEnd());
         } else {
@@ -115,7 +115,7 @@ public final class ResponseHeadWriter {
 
     /** Writes a local response head. {@code length} is the body length, even if it is not sent (HEAD). */
     static void writeLocal(
-            HeadBytes out,
+            HeadBuffer out,
             int status,
             String contentType,
             int length,
@@ -142,7 +142,7 @@ public final class ResponseHeadWriter {
     }
 
     /** @param edits lines that the route adds */
-    private static void finish(HeadBytes out, byte[] edits, Exchange exchange) {
+    private static void finish(HeadBuffer out, byte[] edits, Exchange exchange) {
         exchange.requestId.writeTo(out);
         out.add(exchange.response.extraLines(), 0, exchange.response.extraLength());
         String cookie = exchange.response.sessionCookie;

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.TrailerLine;
 import io.weir.protocol.http.WebSocketHandshake;
@@ -33,8 +33,8 @@ public final class HeaderListReader extends DefaultHttp2Headers {
     private static final int MAX_TRAILERS = 8192;
 
     private final PseudoHeaders pseudo = new PseudoHeaders();
-    private final HeadBytes lines = new HeadBytes();
-    private final HeadBytes cookies = new HeadBytes();
+    private final HeadBuffer lines = new HeadBuffer();
+    private final HeadBuffer cookies = new HeadBuffer();
     private @Nullable AsciiString host;
     private @Nullable AsciiString contentLength;
     private @Nullable String fault;
@@ -169,7 +169,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         add(lines, value).line();
     }
 
-    private static HeadBytes add(HeadBytes to, AsciiString text) {
+    private static HeadBuffer add(HeadBuffer to, AsciiString text) {
         int from = text.arrayOffset();
         return to.add(text.array(), from, from + text.length());
     }
@@ -211,7 +211,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
     }
 
     /** Writes the head of a request; false when it is malformed, see {@link #fault}. */
-    public boolean request(HeadBytes out) {
+    public boolean request(HeadBuffer out) {
         fault = fault == null ? pseudo.faultOfRequest(host) : fault;
         if (fault != null) {
             return false;
@@ -234,7 +234,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
     }
 
     /** Writes a WebSocket CONNECT as the equivalent HTTP/1.1 GET; false if it is malformed. */
-    public boolean webSocket(HeadBytes out, byte[] key) {
+    public boolean webSocket(HeadBuffer out, byte[] key) {
         fault = fault == null ? pseudo.faultOfRequest(host) : fault;
         if (fault != null) {
             return false;
@@ -250,7 +250,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
     }
 
     /** Writes a response head; false if it is malformed, see {@link #fault}. */
-    public boolean answer(HeadBytes out) {
+    public boolean answer(HeadBuffer out) {
         fault = fault == null ? pseudo.faultOfAnswer() : fault;
         if (fault != null) {
             return false;
@@ -265,7 +265,7 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         return true;
     }
 
-    private void finish(HeadBytes out) {
+    private void finish(HeadBuffer out) {
         out.add(lines.bytes(), 0, lines.length());
         if (cookies.length() > 0) {
             out.add(cookies.bytes(), 0, cookies.length()).line();

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.fields;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.Octets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public final class HeaderListWriter {
     private AsciiString host = AsciiString.EMPTY_STRING;
 
     /** Converts a response head. */
-    public Http2Headers answer(HeadBytes lines) {
+    public Http2Headers answer(HeadBuffer lines) {
         byte[] bytes = lines.bytes();
         AsciiString status = values.of(bytes, STATUS_START, STATUS_START + 3);
         read(bytes, lineEnd(bytes, 0) + 2, lines.length());
@@ -39,7 +39,7 @@ public final class HeaderListWriter {
     }
 
     /** Converts a WebSocket 101 to a 200 without {@code Sec-WebSocket-Accept} (RFC 8441 §5). */
-    public Http2Headers openTunnel(HeadBytes lines) {
+    public Http2Headers openTunnel(HeadBuffer lines) {
         byte[] bytes = lines.bytes();
         read(bytes, lineEnd(bytes, 0) + 2, lines.length());
         drop(ACCEPT);
@@ -59,7 +59,7 @@ public final class HeaderListWriter {
     }
 
     /** Converts a WebSocket GET to an extended CONNECT. */
-    public Http2Headers webSocket(HeadBytes lines, boolean secure) {
+    public Http2Headers webSocket(HeadBuffer lines, boolean secure) {
         byte[] bytes = lines.bytes();
         int methodEnd = indexOf(bytes, 0, ' ');
         int pathEnd = indexOf(bytes, methodEnd + 1, ' ');
@@ -80,7 +80,7 @@ public final class HeaderListWriter {
     }
 
     /** Converts a request head. */
-    public Http2Headers request(HeadBytes lines, boolean secure) {
+    public Http2Headers request(HeadBuffer lines, boolean secure) {
         byte[] bytes = lines.bytes();
         int methodEnd = indexOf(bytes, 0, ' ');
         int pathEnd = indexOf(bytes, methodEnd + 1, ' ');

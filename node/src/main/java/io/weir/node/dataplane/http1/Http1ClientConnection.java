@@ -24,7 +24,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.http2.Http2ClientConnection;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -322,7 +322,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     }
 
     @Override
-    public void sendLocal(HeadBytes head, byte[] content, int length) {
+    public void sendLocal(HeadBuffer head, byte[] content, int length) {
         answer.local(head, content, length);
     }
 

@@ -7,7 +7,7 @@ import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.Octets;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +41,13 @@ final class Http1ResponseWriter {
     }
 
     /** @param out where its lines are written */
-    void interim(HeadBytes out, ParsedResponse head) {
+    void interim(HeadBuffer out, ParsedResponse head) {
         ResponseHeadWriter.writeInterim(out, head);
         write(out.toBuffer(client.allocator(), 0));
     }
 
     /** Writes a complete local response with body {@code content[0, length)}. */
-    void local(HeadBytes head, byte[] content, int length) {
+    void local(HeadBuffer head, byte[] content, int length) {
         write(head.toBuffer(client.allocator(), length).writeBytes(content, 0, length));
     }
 
@@ -71,7 +71,7 @@ final class Http1ResponseWriter {
             chunks = new BodyReader();
             chunks.beginResponse(head.headers(), false);
         }
-        HeadBytes out = exchange.headBytes();
+        HeadBuffer out = exchange.headBytes();
         ResponseHeadWriter.write(out, head, open && !http10, exchange);
         boolean copied = length <= MAX_COPY_BYTES;
         ByteBuf bytes = out.toBuffer(client.allocator(), copied ? length + Chunks.ROOM : 0);

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.PriorityHeader;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Loop;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ final class ClientFrameListener extends Http2EventAdapter {
 
     private void request(Http2Stream stream, HeaderListReader fields, boolean end) throws Http2Exception {
         // The response scratch buffer is free, since none is written while a request is decoded.
-        HeadBytes lines = connection.traffic().loop().headBytes();
+        HeadBuffer lines = connection.traffic().loop().headBytes();
         boolean webSocket = fields.asksForWebSocket() && !end;
         boolean good = webSocket ? fields.webSocket(lines, key()) : fields.request(lines);
         if (!good || end && fields.announcesBody()) {

@@ -14,7 +14,7 @@ import io.weir.node.dataplane.exchange.ClientStream;
 import io.weir.node.dataplane.exchange.Exchange;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -115,7 +115,7 @@ final class Http2ClientStream extends Timed implements ClientStream {
     }
 
     @Override
-    public void sendLocal(HeadBytes head, byte[] content, int length) {
+    public void sendLocal(HeadBuffer head, byte[] content, int length) {
         answer.local(head, Unpooled.wrappedBuffer(content), length);
     }
 
@@ -124,7 +124,7 @@ final class Http2ClientStream extends Timed implements ClientStream {
         Exchange current = exchange;
         if (current != null) {
             current.decideKeepAlive(true);
-            HeadBytes lines = current.headBytes();
+            HeadBuffer lines = current.headBytes();
             ResponseHeadWriter.write(lines, head, false, current);
             tunnel = head.status() == 101;
             answer.head(lines, head, framing, in, start, length, ended);

@@ -11,7 +11,7 @@ import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ final class Http2ResponseWriter {
     }
 
     void interim(ParsedResponse head) {
-        HeadBytes lines = connection.traffic().loop().headBytes();
+        HeadBuffer lines = connection.traffic().loop().headBytes();
         ResponseHeadWriter.writeInterim(lines, head);
         interim(fields().answer(lines));
     }
@@ -68,12 +68,13 @@ final class Http2ResponseWriter {
     }
 
     /** Writes a complete local response. */
-    void local(HeadBytes lines, ByteBuf content, int length) {
+    void local(HeadBuffer lines, ByteBuf content, int length) {
         send(fields().answer(lines), content, 0, length, true);
     }
 
     /** Writes the head and the first body bytes, {@code in[start, start + length)}. */
-    void head(HeadBytes lines, ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
+    void head(
+            HeadBuffer lines, ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
         Http2Headers converted = head.status() == 101 ? fields().openTunnel(lines) : fields().answer(lines);
         if (framing == Framing.CHUNKED) {
             unchunk(converted, beginChunks(head.headers()), in, start, length, ended);

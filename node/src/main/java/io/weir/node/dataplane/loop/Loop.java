@@ -20,7 +20,7 @@ public final class Loop {
     private final Recorder recorder;
     private final LoopTimer timer = new LoopTimer(System.nanoTime());
     private final LoopCounters counters = new LoopCounters();
-    private final HeadBytes headBytes = new HeadBytes();
+    private final HeadBuffer headBytes = new HeadBuffer();
     private final DateLine dateLine = new DateLine();
     private final Consumer<EndpointStatus> ejected;
     private long random;
@@ -82,7 +82,7 @@ public final class Loop {
         return counters;
     }
 
-    public HeadBytes headBytes() {
+    public HeadBuffer headBytes() {
         return headBytes;
     }
 

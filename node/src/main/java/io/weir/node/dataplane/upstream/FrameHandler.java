@@ -16,7 +16,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.fields.PriorityHeader;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.RecentStreams;
 import io.weir.node.dataplane.tls.TlsFailure;
 import org.jspecify.annotations.Nullable;
@@ -87,11 +87,11 @@ final class FrameHandler extends Http2ConnectionHandler {
     }
 
     /** @param ended no body follows */
-    void head(Http2Stream stream, HeadBytes lines, boolean ended) {
+    void head(Http2Stream stream, HeadBuffer lines, boolean ended) {
         send(stream, scratch.writer.request(lines, secure), ended);
     }
 
-    void webSocket(Http2Stream stream, HeadBytes lines) {
+    void webSocket(Http2Stream stream, HeadBuffer lines) {
         send(stream, scratch.writer.webSocket(lines, secure), false);
     }
 

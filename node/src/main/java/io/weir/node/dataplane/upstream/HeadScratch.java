@@ -2,7 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.HeaderListWriter;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
 
@@ -19,7 +19,7 @@ final class HeadScratch {
     /** Converts HTTP/2 headers to lines. */
     final HeaderListReader reader = new HeaderListReader();
 
-    final HeadBytes lines = new HeadBytes();
+    final HeadBuffer lines = new HeadBuffer();
     final HeaderListWriter writer = new HeaderListWriter();
 
     /** Parses the latest HTTP/2 head; returns false if it is malformed. */
@@ -33,7 +33,7 @@ final class HeadScratch {
      * @param proof the {@code Sec-WebSocket-Accept} value
      */
     boolean readUpgrade(byte[] proof) {
-        HeadBytes upgrade = new HeadBytes()
+        HeadBuffer upgrade = new HeadBuffer()
                 .add("HTTP/1.1 101")
                 .add(lines.bytes(), STATUS_END, lines.length() - 2)
                 .add(WebSocketHandshake.UPGRADE_LINES)

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.BodyReader.Framing;
 import io.weir.node.dataplane.loop.Chunks;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.StreamWindow;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
@@ -76,7 +76,7 @@ final class SharedStream implements UpstreamStream {
     }
 
     @Override
-    public void sendHead(HeadBytes lines, boolean ended) {
+    public void sendHead(HeadBuffer lines, boolean ended) {
         requestEnded = ended && accept == null;
         sentAt = System.nanoTime();
         Http2Stream opened = connection.open(this);

@@ -18,7 +18,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.Loop;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.loop.Transports;
@@ -129,7 +129,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     }
 
     @Override
-    public void sendHead(HeadBytes lines, boolean ended) {
+    public void sendHead(HeadBuffer lines, boolean ended) {
         send(lines.toBuffer(allocator(), 0), ended);
     }
 

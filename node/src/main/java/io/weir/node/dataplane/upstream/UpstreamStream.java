@@ -2,7 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.http.ParsedRequest;
 
 /**
@@ -26,7 +26,7 @@ public interface UpstreamStream {
     boolean asksForTunnel(ParsedRequest request);
 
     /** {@code ended}: the request has no body. */
-    void sendHead(HeadBytes lines, boolean ended);
+    void sendHead(HeadBuffer lines, boolean ended);
 
     /** Sends a body part, which may be empty to signal the end. Takes ownership of the buffer. */
     void send(ByteBuf part, boolean ended);

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedRequest;
 import io.weir.protocol.http.ParsedResponse;
@@ -39,7 +39,7 @@ final class GrpcCallTest {
         assertThat(call.begin(request("POST", "content-type: application/grpc\r\ngrpc-timeout: 2S"), NOW))
                 .isNull();
         assertThat(call.deadline()).isEqualTo(NOW + 2_000_000_000L);
-        HeadBytes out = new HeadBytes();
+        HeadBuffer out = new HeadBuffer();
         call.writeTimeout(out.clear(), NOW + 500_000_000L);
         assertThat(text(out)).isEqualTo("grpc-timeout: 1500000u\r\n");
         call.writeTimeout(out.clear(), NOW + 5_000_000_000L);
@@ -102,7 +102,7 @@ final class GrpcCallTest {
         return head;
     }
 
-    private static String text(HeadBytes bytes) {
+    private static String text(HeadBuffer bytes) {
         io.netty.buffer.ByteBuf out = io.netty.buffer.Unpooled.buffer();
         bytes.writeTo(out);
         return out.toString(StandardCharsets.US_ASCII);

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.fields;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.util.AsciiString;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @DisplayName("Fields of HTTP/2 as lines")
 final class HeaderListReaderTest {
     private final HeaderListReader reader = new HeaderListReader();
-    private final HeadBytes out = new HeadBytes();
+    private final HeadBuffer out = new HeadBuffer();
 
     /** {@code name=value}, separated by {@code |}; CR, LF, NUL, TAB and space at an end are spelled out. */
     private HeaderListReader read(String fields) {

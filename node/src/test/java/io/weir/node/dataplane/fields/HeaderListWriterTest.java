@@ -3,7 +3,7 @@ package io.weir.node.dataplane.fields;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.http2.Http2Headers;
-import io.weir.node.dataplane.loop.HeadBytes;
+import io.weir.node.dataplane.loop.HeadBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HeaderListWriterTest {
     private final HeaderListWriter writer = new HeaderListWriter();
 
-    private static HeadBytes lines(String text) {
-        return new HeadBytes().add(text.replace("$", "\r\n"));
+    private static HeadBuffer lines(String text) {
+        return new HeadBuffer().add(text.replace("$", "\r\n"));
     }
 
     private static String shown(Http2Headers headers) {

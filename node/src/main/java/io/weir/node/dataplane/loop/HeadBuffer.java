@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A per-loop scratch buffer for assembling a head before writing it in one piece. */
-public final class HeadBytes {
+public final class HeadBuffer {
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     private byte[] bytes = new byte[4096];
     private int length;
 
-    public HeadBytes clear() {
+    public HeadBuffer clear() {
         length = 0;
         return this;
     }
@@ -27,11 +27,11 @@ public final class HeadBytes {
         return bytes;
     }
 
-    public HeadBytes add(byte[] source) {
+    public HeadBuffer add(byte[] source) {
         return add(source, 0, source.length);
     }
 
-    public HeadBytes add(byte[] source, int start, int end) {
+    public HeadBuffer add(byte[] source, int start, int end) {
         int count = end - start;
         ensureCapacity(count);
         System.arraycopy(source, start, bytes, length, count);
@@ -39,14 +39,14 @@ public final class HeadBytes {
         return this;
     }
 
-    public HeadBytes add(char ascii) {
+    public HeadBuffer add(char ascii) {
         ensureCapacity(1);
         bytes[length++] = (byte) ascii;
         return this;
     }
 
     /** Characters up to U+00FF. */
-    public HeadBytes add(String latin1) {
+    public HeadBuffer add(String latin1) {
         int count = latin1.length();
         ensureCapacity(count);
         for (int i = 0; i < count; i++) {
@@ -56,14 +56,14 @@ public final class HeadBytes {
     }
 
     /** @param value 0 or more */
-    public HeadBytes number(long value) {
+    public HeadBuffer number(long value) {
         ensureCapacity(Digits.MAX);
         length = Digits.write(bytes, length, value);
         return this;
     }
 
     /** Without leading zeros. */
-    public HeadBytes hex(long value) {
+    public HeadBuffer hex(long value) {
         ensureCapacity(Digits.MAX);
         int digits = Math.max(1, (67 - Long.numberOfLeadingZeros(value)) / 4);
         for (int i = digits - 1; i >= 0; i--) {
@@ -72,7 +72,7 @@ public final class HeadBytes {
         return this;
     }
 
-    public HeadBytes line() {
+    public HeadBuffer line() {
         ensureCapacity(2);
         bytes[length++] = '\r';
         bytes[length++] = '\n';
