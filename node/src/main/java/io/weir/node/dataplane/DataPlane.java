@@ -11,7 +11,7 @@ import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.accept.ListenerSet.PeerListener;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.dataplane.tls.TlsFronts;
@@ -69,7 +69,7 @@ public final class DataPlane implements Observations, Probes {
         UpstreamPools.Gates gates = new UpstreamPools.Gates();
         for (EventExecutor executor : group) {
             int index = traffic.size();
-            Loop loop = new Loop(
+            LoopContext loop = new LoopContext(
                     index,
                     (EventLoop) executor,
                     transport,
@@ -154,7 +154,7 @@ public final class DataPlane implements Observations, Probes {
 
     @Override
     public void probe(EndpointPlan endpoint, Health.Active settings, Consumer<Result> then) {
-        Loop loop = traffic.get(Math.floorMod(nextProbe.getAndIncrement(), traffic.size()))
+        LoopContext loop = traffic.get(Math.floorMod(nextProbe.getAndIncrement(), traffic.size()))
                 .loop();
         loop.events().execute(() -> Prober.probe(loop, endpoint, settings, then));
     }

@@ -16,7 +16,7 @@ import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.http1.Http1ClientConnection;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.HelloHandler;
@@ -107,7 +107,7 @@ final class ListenerBinder {
 
     private Channel bind(LoopExchanges one, Initializer initializer, InetSocketAddress address, boolean shares)
             throws IOException {
-        Loop loop = one.loop();
+        LoopContext loop = one.loop();
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop.events(), shares ? loop.events() : loop.events().parent())
                 .channel(loop.transport().server())

@@ -9,7 +9,7 @@ import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.DirectBuffers;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeaderReader;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * client and removes itself. Resets the connection if the header is missing or invalid. Confined to its loop.
  */
 final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
-    private final Loop loop;
+    private final LoopContext loop;
     private final ListenerState gate;
     private final AddressLimits limits;
     private final Timed clock = new Timed() {
@@ -38,7 +38,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf held;
     private boolean done;
 
-    ProxyHeaderHandler(Loop loop, ListenerState gate, AddressLimits limits) {
+    ProxyHeaderHandler(LoopContext loop, ListenerState gate, AddressLimits limits) {
         this.loop = loop;
         this.gate = gate;
         this.limits = limits;

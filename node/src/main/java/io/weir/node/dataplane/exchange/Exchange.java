@@ -10,7 +10,7 @@ import io.weir.node.dataplane.exchange.RequestChecks.ForwardedChain;
 import io.weir.node.dataplane.exchange.RequestHeadWriter.RepeatedHead;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.EndpointPlan;
@@ -76,7 +76,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     @Nullable
     Exchange previousIdentified;
 
-    final Loop loop;
+    final LoopContext loop;
     final ParsedRequest request = new ParsedRequest(FIRST_BUFFER);
     final RequestChanges changes = new RequestChanges(this);
     final BufferedRequestBody held = new BufferedRequestBody(this);

@@ -6,7 +6,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.EventStream;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.DirectBuffers;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
@@ -39,7 +39,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
 
     private final Exchange exchange;
     private final LoopExchanges traffic;
-    private final Loop loop;
+    private final LoopContext loop;
     private final RequestBodySender upload;
     private final RetryState attempts;
     private @Nullable UpstreamStream connection;

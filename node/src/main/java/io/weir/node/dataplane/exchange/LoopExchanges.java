@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.HeaderListWriter;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.decide.retry.Retries;
 import io.weir.node.decide.retry.RetryBudget;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class LoopExchanges {
     private static final int MAX_SPARE = 1024;
 
-    private final Loop loop;
+    private final LoopContext loop;
     private final UpstreamPools pools;
     private final AcmeChallengeResponder challenges;
     private final Set<OpenConnection> connections = new HashSet<>();
@@ -44,13 +44,13 @@ public final class LoopExchanges {
     private boolean draining;
 
     /** @param certificates supplies pending ACME challenges */
-    public LoopExchanges(Loop loop, UpstreamPools.Gates gates, Certificates certificates) {
+    public LoopExchanges(LoopContext loop, UpstreamPools.Gates gates, Certificates certificates) {
         this.loop = loop;
         this.challenges = new AcmeChallengeResponder(certificates);
         this.pools = new UpstreamPools(loop, gates);
     }
 
-    public Loop loop() {
+    public LoopContext loop() {
         return loop;
     }
 

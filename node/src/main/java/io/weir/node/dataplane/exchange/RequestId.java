@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -21,7 +21,7 @@ final class RequestId {
     private RequestIdHeader header = RequestIdHeader.DEFAULT;
 
     /** Takes the id from the header that a policy configures. */
-    void take(ParsedRequest request, Loop loop, RequestIdHeader from, boolean trust) {
+    void take(ParsedRequest request, LoopContext loop, RequestIdHeader from, boolean trust) {
         header = from;
         HeaderTable fields = request.headers();
         for (int field = 0; trust && field < fields.count(); field++) {
@@ -35,7 +35,7 @@ final class RequestId {
         generate(loop);
     }
 
-    void take(ParsedRequest request, Loop loop) {
+    void take(ParsedRequest request, LoopContext loop) {
         header = RequestIdHeader.DEFAULT;
         HeaderTable fields = request.headers();
         for (int field = 0; field < fields.count(); field++) {
@@ -68,16 +68,16 @@ final class RequestId {
         return true;
     }
 
-    void make(Loop loop) {
+    void make(LoopContext loop) {
         make(loop, RequestIdHeader.DEFAULT);
     }
 
-    void make(Loop loop, RequestIdHeader in) {
+    void make(LoopContext loop, RequestIdHeader in) {
         header = in;
         generate(loop);
     }
 
-    private void generate(Loop loop) {
+    private void generate(LoopContext loop) {
         hex(loop.random(), 0);
         hex(loop.random(), MADE / 2);
         length = MADE;

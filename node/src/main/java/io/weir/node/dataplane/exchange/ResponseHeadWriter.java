@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.decide.route.Relocation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
@@ -121,7 +121,7 @@ public final class ResponseHeadWriter {
             int length,
             @Nullable PreparedRoute sheet,
             Exchange exchange,
-            Loop loop) {
+            LoopContext loop) {
         out.clear()
                 .add(VERSION)
                 .number(status)

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.Upstream.Retry;
 import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.decide.retry.Retries;
 import io.weir.node.state.EndpointPlan;
@@ -21,7 +21,7 @@ final class RetryState {
     private static final long MAX_BACKOFF_NANOS = 250_000_000L;
 
     private final Exchange exchange;
-    private final Loop loop;
+    private final LoopContext loop;
     private @Nullable UpstreamState upstreamState;
     private @Nullable EndpointPlan next;
     private @Nullable Failure lastFailure;
@@ -32,7 +32,7 @@ final class RetryState {
     private boolean sent;
     private boolean reused;
 
-    RetryState(Exchange exchange, Loop loop) {
+    RetryState(Exchange exchange, LoopContext loop) {
         this.exchange = exchange;
         this.loop = loop;
     }

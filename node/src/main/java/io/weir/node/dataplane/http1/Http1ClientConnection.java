@@ -25,7 +25,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.http2.Http2ClientConnection;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Recorder.ConnectionRefusal;
@@ -50,7 +50,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private static final byte[] VIA = Octets.ascii("Via: 1.1 weir\r\n");
 
     private final LoopExchanges traffic;
-    private final Loop loop;
+    private final LoopContext loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
     private final Timed clock = new Timed() {

@@ -13,7 +13,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -81,7 +81,7 @@ final class ClientFrameListener extends Http2EventAdapter {
 
     /** A key for the upstream WebSocket handshake. The client never sees it; it only needs to be unique. */
     private byte[] key() {
-        Loop loop = connection.traffic().loop();
+        LoopContext loop = connection.traffic().loop();
         return Base64.getEncoder()
                 .encode(ByteBuffer.allocate(16)
                         .putLong(loop.random())

@@ -26,7 +26,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.http2.Http2ConnectionLifecycle.HeaderTimeout;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.http2.Http2ServerCodec.StreamStateListener;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.TlsConnection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +42,7 @@ public final class Http2ClientConnection extends Http2ConnectionHandler implemen
     private static final Logger LOG = LoggerFactory.getLogger(Http2ClientConnection.class);
 
     private final LoopExchanges traffic;
-    private final Loop loop;
+    private final LoopContext loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
     private final PeerResolver peer;

@@ -1,4 +1,4 @@
-/** Per-loop resources: timers, counters and scratch buffers. Start with {@link Loop}. */
+/** Per-loop resources: timers, counters and scratch buffers. Start with {@link LoopContext}. */
 @NullMarked
 package io.weir.node.dataplane.loop;
 

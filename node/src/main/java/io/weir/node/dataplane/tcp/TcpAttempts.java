@@ -13,7 +13,7 @@ import io.weir.config.model.Upstream.ProxyProtocol;
 import io.weir.config.model.Upstream.Retry;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class TcpAttempts {
     private final TcpConnection connection;
     private final LoopExchanges traffic;
-    private final Loop loop;
+    private final LoopContext loop;
     private final UpstreamPlan upstream;
     private final byte[] client;
     private final byte[] header;

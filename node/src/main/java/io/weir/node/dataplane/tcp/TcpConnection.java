@@ -10,7 +10,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.DirectBuffers;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tcp.TcpAttempts.BackendHeader;
 import io.weir.node.dataplane.tls.HelloHandler.Alert;
@@ -37,7 +37,7 @@ public final class TcpConnection implements OpenConnection {
     private static final long LINGER_NANOS = 2_000_000_000L;
 
     private final LoopExchanges traffic;
-    private final Loop loop;
+    private final LoopContext loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
     private final boolean proxied;

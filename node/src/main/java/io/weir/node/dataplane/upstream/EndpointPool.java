@@ -2,7 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.netty.handler.ssl.SslContext;
 import io.weir.config.model.Upstream.UpstreamProtocol;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * ones in {@link SharedConnections}. Confined to its loop unless noted.
  */
 final class EndpointPool {
-    private final Loop loop;
+    private final LoopContext loop;
     private final HeadScratch scratch;
     private final ConnectionGate gate;
     private final IdleConnections idle;
@@ -33,7 +33,7 @@ final class EndpointPool {
     private boolean sharing;
     private int open;
 
-    EndpointPool(Loop loop, HeadScratch scratch, ConnectionGate gate) {
+    EndpointPool(LoopContext loop, HeadScratch scratch, ConnectionGate gate) {
         this.loop = loop;
         this.scratch = scratch;
         this.gate = gate;

@@ -11,7 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.config.model.Upstream.UpstreamProtocol;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Negotiation extends ChannelInboundHandlerAdapter {
     private final EndpointPool pool;
-    private final Loop loop;
+    private final LoopContext loop;
     private final HeadScratch scratch;
     private final EndpointTerms terms;
     private final @Nullable SslContext context;
@@ -43,7 +43,12 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     private @Nullable Throwable refusal;
 
     /** @param context null for plaintext */
-    Negotiation(EndpointPool pool, Loop loop, HeadScratch scratch, EndpointTerms terms, @Nullable SslContext context) {
+    Negotiation(
+            EndpointPool pool,
+            LoopContext loop,
+            HeadScratch scratch,
+            EndpointTerms terms,
+            @Nullable SslContext context) {
         this.pool = pool;
         this.loop = loop;
         this.scratch = scratch;

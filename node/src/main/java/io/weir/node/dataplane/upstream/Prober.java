@@ -13,7 +13,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Upstream.Health;
 import io.weir.config.model.Upstream.UpstreamProtocol;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -29,7 +29,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     private static final int MAX_HEAD_LENGTH = 16 * 1024;
     private static final String NAME = "prober";
 
-    private final Loop loop;
+    private final LoopContext loop;
     private final EndpointPlan endpoint;
     private final Health.Active settings;
     private final Consumer<Probes.Result> then;
@@ -45,7 +45,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     private boolean done;
     private @Nullable Channel channel;
 
-    private Prober(Loop loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
+    private Prober(LoopContext loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
         this.loop = loop;
         this.endpoint = endpoint;
         this.settings = settings;
@@ -53,7 +53,8 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     }
 
     /** Calls {@code then} once, at the latest after the probe's timeout. */
-    public static void probe(Loop loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
+    public static void probe(
+            LoopContext loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
         new Prober(loop, endpoint, settings, then).start();
     }
 

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.upstream;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.decide.protect.Pace;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +26,7 @@ final class SharedConnection {
     private static final int ANSWERED = 4;
 
     private final EndpointPool pool;
-    private final Loop loop;
+    private final LoopContext loop;
     private final FrameHandler frames;
     private final Timed clock = new Timed() {
         @Override
@@ -49,7 +49,7 @@ final class SharedConnection {
     private boolean closed;
 
     /** @param secure whether it is over TLS */
-    SharedConnection(EndpointPool pool, Loop loop, HeadScratch scratch, boolean secure) {
+    SharedConnection(EndpointPool pool, LoopContext loop, HeadScratch scratch, boolean secure) {
         this.pool = pool;
         this.loop = loop;
         this.frames = new FrameHandler(this, scratch, secure);

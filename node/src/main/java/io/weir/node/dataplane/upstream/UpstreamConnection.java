@@ -19,7 +19,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.Timed;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
@@ -283,13 +283,13 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     /** Opens an HTTP/1.1 connection: TCP, then TLS if configured, both within the connect timeout. Confined to its loop. */
     static final class Opening {
         private final EndpointPool pool;
-        private final Loop loop;
+        private final LoopContext loop;
         private final UpstreamConnection connection;
         private final Wait wait;
         private final long deadline;
         private final long begunMillis = System.currentTimeMillis();
 
-        private Opening(EndpointPool pool, Loop loop, UpstreamConnection connection, Wait wait, int millis) {
+        private Opening(EndpointPool pool, LoopContext loop, UpstreamConnection connection, Wait wait, int millis) {
             this.pool = pool;
             this.loop = loop;
             this.connection = connection;
@@ -298,7 +298,8 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         }
 
         /** Reports the outcome to the pool exactly once. */
-        static void begin(EndpointPool pool, Loop loop, EndpointTerms terms, UpstreamConnection connection, Wait wait) {
+        static void begin(
+                EndpointPool pool, LoopContext loop, EndpointTerms terms, UpstreamConnection connection, Wait wait) {
             Opening opening = new Opening(pool, loop, connection, wait, terms.connectMillis());
             ChannelFuture connecting = new Bootstrap()
                     .group(loop.events())

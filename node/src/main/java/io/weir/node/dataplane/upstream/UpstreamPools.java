@@ -2,7 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.weir.config.model.Upstream.UpstreamLimits;
 import io.weir.config.model.Upstream.UpstreamProtocol;
-import io.weir.node.dataplane.loop.Loop;
+import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One loop's connection pools for all endpoints. Confined to that loop. */
 public final class UpstreamPools {
-    private final Loop loop;
+    private final LoopContext loop;
     private final Gates gates;
     private final HeadScratch scratch = new HeadScratch();
     private @Nullable EndpointPool[] bySlot = new EndpointPool[0];
@@ -27,7 +27,7 @@ public final class UpstreamPools {
         }
     }
 
-    public UpstreamPools(Loop loop, Gates gates) {
+    public UpstreamPools(LoopContext loop, Gates gates) {
         this.loop = loop;
         this.gates = gates;
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** One event loop and its resources. All but {@link #events()} is confined to that loop. */
-public final class Loop {
+public final class LoopContext {
     private final int index;
     private final EventLoop events;
     private final Transports transport;
@@ -26,7 +26,7 @@ public final class Loop {
     private long random;
 
     /** @param ejected called on the loop when an endpoint reaches its consecutive-failure threshold */
-    public Loop(
+    public LoopContext(
             int index,
             EventLoop events,
             Transports transport,
