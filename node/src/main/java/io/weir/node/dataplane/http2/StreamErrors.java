@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Exception.HeaderListSizeException;
 import io.netty.handler.codec.http2.Http2Exception.StreamException;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.weir.node.dataplane.loop.RecentStreams;
+import io.weir.node.dataplane.loop.RecentlyResetStreams;
 import io.weir.protocol.http.HeadFault;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ final class StreamErrors {
     private final Http2ClientConnection connection;
     private final Http2ServerCodec wire;
     private final Http2FloodLimits floodLimits;
-    private final RecentStreams recent = new RecentStreams();
+    private final RecentlyResetStreams recent = new RecentlyResetStreams();
     private final SkippedStreams skipped = new SkippedStreams();
 
     StreamErrors(Http2ClientConnection connection, Http2ServerCodec wire, Http2FloodLimits calm) {

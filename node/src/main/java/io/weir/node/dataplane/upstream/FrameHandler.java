@@ -17,7 +17,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.fields.PriorityHeader;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.RecentStreams;
+import io.weir.node.dataplane.loop.RecentlyResetStreams;
 import io.weir.node.dataplane.tls.TlsFailure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +33,7 @@ final class FrameHandler extends Http2ConnectionHandler {
     private final boolean secure;
     private final Http2Connection.PropertyKey key;
     private final FrameBudget budget;
-    private final RecentStreams recent = new RecentStreams();
+    private final RecentlyResetStreams recent = new RecentlyResetStreams();
     private final Runnable flush = this::flushNow;
     private @Nullable ChannelHandlerContext own;
     private @Nullable Throwable refusal;

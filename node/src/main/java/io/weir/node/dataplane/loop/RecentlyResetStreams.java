@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.loop;
 
 /** A connection's recently reset streams. Frames still in flight for them are not errors (RFC 9113 §5.1). */
-public final class RecentStreams {
+public final class RecentlyResetStreams {
     private static final int MAX = 64;
 
     private int[] ids = {};
