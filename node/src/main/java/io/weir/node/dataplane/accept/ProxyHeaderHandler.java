@@ -10,7 +10,7 @@ import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeaderReader;
 import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyReading;
@@ -28,7 +28,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
     private final LoopContext loop;
     private final ListenerState gate;
     private final AddressLimits limits;
-    private final Timed clock = new Timed() {
+    private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
             onTimeout();

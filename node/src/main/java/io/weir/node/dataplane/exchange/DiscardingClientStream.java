@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A client stream that discards everything. Used when there is no client, or it has disconnected, but others still need
  * the response. Confined to its loop.
  */
-final class DiscardingClientStream extends Timed implements ClientStream {
+final class DiscardingClientStream extends TimerEntry implements ClientStream {
     private final ListenerState.Settings settings;
     private final ClientPeer peer;
     private final ByteBufAllocator allocator;

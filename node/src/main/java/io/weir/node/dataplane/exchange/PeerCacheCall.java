@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.Failure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
@@ -13,7 +13,7 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** One request to another node's cache, independent of any client. Confined to its loop. */
-final class PeerCacheCall extends Timed implements ConnectionTaker, AnswerSink {
+final class PeerCacheCall extends TimerEntry implements ConnectionTaker, AnswerSink {
     private static final long SILENCE_NANOS = 1_000_000_000L;
 
     private final LoopExchanges traffic;

@@ -26,7 +26,7 @@ import io.weir.node.dataplane.http2.Http2ClientConnection;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.node.state.Recorder.TlsHandshake;
@@ -53,7 +53,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private final LoopContext loop;
     private final ListenerState gate;
     private final @Nullable TlsConnection tls;
-    private final Timed clock = new Timed() {
+    private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
             deadlinePassed();

@@ -16,7 +16,7 @@ import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.ResponseHeadWriter;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.StreamWindow;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One client stream and its exchange. {@link Http2RequestBody} handles input and {@link Http2ResponseWriter} output. Confined to its loop. */
-final class Http2ClientStream extends Timed implements ClientStream {
+final class Http2ClientStream extends TimerEntry implements ClientStream {
     private static final byte[] VIA = Octets.ascii("Via: 2.0 weir\r\n");
 
     private final Http2ClientConnection connection;

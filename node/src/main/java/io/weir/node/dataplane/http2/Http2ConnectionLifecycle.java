@@ -7,13 +7,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.weir.node.dataplane.http2.Http2FloodLimits.FrameInspector;
 import io.weir.node.dataplane.loop.LoopTimer;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 
 /**
  * A connection's timeouts and graceful shutdown. Waits for the settings acknowledgement, then for streams; when
  * draining, for the client to receive GOAWAY and for the last stream (RFC 9113 §6.8).
  */
-final class Http2ConnectionLifecycle extends Timed {
+final class Http2ConnectionLifecycle extends TimerEntry {
     /** Time allowed for one round trip. */
     private static final long LAST_STREAM_NANOS = 1_000_000_000L;
 
@@ -123,7 +123,7 @@ final class Http2ConnectionLifecycle extends Timed {
     }
 
     /** Enforces {@code timeouts.head} from the first to the last byte of a header block. One per connection. */
-    static final class HeaderTimeout extends Timed {
+    static final class HeaderTimeout extends TimerEntry {
         private final Http2ClientConnection connection;
         private final FrameInspector watch;
         private boolean running;

@@ -13,7 +13,7 @@ public final class LoopTimer {
 
     private static final int SLOTS = 1024;
 
-    private final Timed[] heads = new Timed[SLOTS];
+    private final TimerEntry[] heads = new TimerEntry[SLOTS];
     private long current;
 
     public LoopTimer(long nowNanos) {
@@ -23,7 +23,7 @@ public final class LoopTimer {
         }
     }
 
-    private static final class Head extends Timed {
+    private static final class Head extends TimerEntry {
         Head() {
             next = this;
             before = this;
@@ -41,7 +41,7 @@ public final class LoopTimer {
     }
 
     /** @param deadline on the clock that {@link #advance} is given */
-    public void set(Timed timed, long deadline) {
+    public void set(TimerEntry timed, long deadline) {
         timed.deadline = deadline;
         long tick = turn(deadline);
         if (timed.tick < 0) {
@@ -53,13 +53,13 @@ public final class LoopTimer {
     }
 
     /** Cancels the deadline but keeps the entry linked for reuse. */
-    public void clear(Timed timed) {
-        timed.deadline = Timed.NEVER;
+    public void clear(TimerEntry timed) {
+        timed.deadline = TimerEntry.NEVER;
     }
 
     /** Cancels the deadline and unlinks the entry. */
-    public void remove(Timed timed) {
-        timed.deadline = Timed.NEVER;
+    public void remove(TimerEntry timed) {
+        timed.deadline = TimerEntry.NEVER;
         if (timed.tick >= 0) {
             unlink(timed);
         }
@@ -70,9 +70,9 @@ public final class LoopTimer {
         return Math.max(current + 1, Math.min(tick, current + SLOTS - 1));
     }
 
-    private void link(Timed timed, long tick) {
-        Timed head = heads[(int) (tick & (SLOTS - 1))];
-        Timed last = known(head.before);
+    private void link(TimerEntry timed, long tick) {
+        TimerEntry head = heads[(int) (tick & (SLOTS - 1))];
+        TimerEntry last = known(head.before);
         timed.tick = tick;
         timed.next = head;
         timed.before = last;
@@ -80,7 +80,7 @@ public final class LoopTimer {
         head.before = timed;
     }
 
-    private static void unlink(Timed timed) {
+    private static void unlink(TimerEntry timed) {
         known(timed.before).next = timed.next;
         known(timed.next).before = timed.before;
         timed.tick = -1;
@@ -88,7 +88,7 @@ public final class LoopTimer {
         timed.before = null;
     }
 
-    private static Timed known(@Nullable Timed linked) {
+    private static TimerEntry known(@Nullable TimerEntry linked) {
         if (linked == null) {
             throw new IllegalStateException("not linked");
         }
@@ -104,14 +104,14 @@ public final class LoopTimer {
         }
     }
 
-    private void expire(Timed head, long nowNanos) {
-        Timed timed = known(head.next);
+    private void expire(TimerEntry head, long nowNanos) {
+        TimerEntry timed = known(head.next);
         while (timed != head) {
             unlink(timed);
             if (timed.deadline <= nowNanos) {
-                timed.deadline = Timed.NEVER;
+                timed.deadline = TimerEntry.NEVER;
                 timed.onDeadline(nowNanos);
-            } else if (timed.deadline != Timed.NEVER) {
+            } else if (timed.deadline != TimerEntry.NEVER) {
                 link(timed, turn(timed.deadline));
             }
             timed = known(head.next);

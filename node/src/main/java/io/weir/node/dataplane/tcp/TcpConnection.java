@@ -11,7 +11,7 @@ import io.weir.node.dataplane.exchange.LoopExchanges.OpenConnection;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tcp.TcpAttempts.BackendHeader;
 import io.weir.node.dataplane.tls.HelloHandler.Alert;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -44,7 +44,7 @@ public final class TcpConnection implements OpenConnection {
     private final TcpSide client = new TcpSide(this);
     private final Introduction introduction;
     private final TcpSummary summary;
-    private final Timed clock = new Timed() {
+    private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
             deadlinePassed(nowNanos);

@@ -12,7 +12,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointTerms;
@@ -32,7 +32,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     private final @Nullable SslContext context;
     private final long begunMillis = System.currentTimeMillis();
     private final long deadline;
-    private final Timed clock = new Timed() {
+    private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
             late();

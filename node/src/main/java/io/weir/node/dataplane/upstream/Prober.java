@@ -14,7 +14,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.weir.config.model.Upstream.Health;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.state.EndpointPlan;
@@ -35,7 +35,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     private final Consumer<Probes.Result> then;
     private final byte[] answer = new byte[MAX_HEAD_LENGTH];
     private final ParsedResponse head = new ParsedResponse();
-    private final Timed clock = new Timed() {
+    private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
             late();

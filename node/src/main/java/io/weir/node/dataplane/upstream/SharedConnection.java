@@ -4,7 +4,7 @@ import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.decide.protect.Pace;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class SharedConnection {
     private final EndpointPool pool;
     private final LoopContext loop;
     private final FrameHandler frames;
-    private final Timed clock = new Timed() {
+    private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
             look(nowNanos);
@@ -59,7 +59,7 @@ final class SharedConnection {
         return frames;
     }
 
-    Timed clock() {
+    TimerEntry clock() {
         return clock;
     }
 

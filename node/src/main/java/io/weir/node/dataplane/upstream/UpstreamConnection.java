@@ -20,7 +20,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Timed;
+import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class UpstreamConnection extends ChannelInboundHandlerAdapter implements UpstreamStream {
     private final EndpointPool pool;
     private final AnswerIn answer;
-    private final Timed idle = new Timed() {
+    private final TimerEntry idle = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
             close();
@@ -91,7 +91,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         channel = newChannel;
     }
 
-    Timed idle() {
+    TimerEntry idle() {
         return idle;
     }
 

@@ -17,7 +17,7 @@ final class LoopTimerTest {
     private final LoopTimer timer = new LoopTimer(now);
 
     /** What the reference knows of one deadline. */
-    private final class Alarm extends Timed {
+    private final class Alarm extends TimerEntry {
         private final Random random;
         private long expected = NEVER;
         private int rung;
