@@ -11,8 +11,8 @@ import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.accept.ListenerSet.PeerListener;
 import io.weir.node.dataplane.exchange.LoopExchanges;
+import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.dataplane.tls.TlsFronts;
 import io.weir.node.dataplane.tls.TlsPorts;
@@ -48,7 +48,7 @@ public final class DataPlane implements Observations, Probes {
     private static final long POLL_MILLIS = 5;
     private static final long CLOSING_NANOS = 500_000_000L;
 
-    private final Transports transport;
+    private final IoTransport transport;
     private final TlsPorts tls;
     private final MultiThreadIoEventLoopGroup group;
     private final List<LoopExchanges> traffic = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class DataPlane implements Observations, Probes {
     private DataPlane(
             Settings settings, Snapshots snapshots, EndpointPickers pickers, Recorder.Factory recorders, TlsPorts tls) {
         this.tls = tls;
-        Transports.Loops loops = Transports.start(
+        IoTransport.Loops loops = IoTransport.start(
                 settings.transport,
                 wanted -> new MultiThreadIoEventLoopGroup(
                         settings.loops, new DefaultThreadFactory("weir-loop"), wanted.handlers()));

@@ -16,8 +16,8 @@ import io.weir.node.dataplane.accept.AddressTable.AddressLimits;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.http1.Http1ClientConnection;
+import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.HelloHandler;
 import io.weir.node.dataplane.tls.TlsConnection;
@@ -116,7 +116,7 @@ final class ListenerBinder {
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
                 .handler(new AcceptGuard(initializer.gate, initializer.limits, loop.recorder()))
                 .childHandler(initializer);
         if (shares) {

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 public final class LoopContext {
     private final int index;
     private final EventLoop events;
-    private final Transports transport;
+    private final IoTransport transport;
     private final Snapshots snapshots;
     private final EndpointPicker picker;
     private final Recorder recorder;
@@ -29,7 +29,7 @@ public final class LoopContext {
     public LoopContext(
             int index,
             EventLoop events,
-            Transports transport,
+            IoTransport transport,
             Snapshots snapshots,
             EndpointPicker picker,
             Recorder recorder,
@@ -58,7 +58,7 @@ public final class LoopContext {
         return events;
     }
 
-    public Transports transport() {
+    public IoTransport transport() {
         return transport;
     }
 

@@ -13,8 +13,8 @@ import io.weir.config.model.Upstream.ProxyProtocol;
 import io.weir.config.model.Upstream.Retry;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
+import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.dataplane.upstream.Handshakes;
@@ -78,7 +78,7 @@ final class TcpAttempts {
                     .channel(loop.transport().client())
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.SO_KEEPALIVE, true)
-                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
+                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillis())
                     .handler(new ChannelInitializer<Channel>() {
                         @Override

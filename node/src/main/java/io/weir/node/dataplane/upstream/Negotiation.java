@@ -11,9 +11,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.config.model.Upstream.UpstreamProtocol;
+import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
-import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointTerms;
 import java.nio.channels.ClosedChannelException;
@@ -64,7 +64,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
                 .channel(loop.transport().client())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, terms.connectMillis())
                 .handler(this)
                 .connect(terms.address());

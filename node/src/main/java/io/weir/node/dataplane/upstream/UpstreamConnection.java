@@ -19,9 +19,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.weir.node.dataplane.loop.HeadBuffer;
+import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
-import io.weir.node.dataplane.loop.Transports;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointTerms;
@@ -306,7 +306,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
                     .channel(loop.transport().client())
                     .option(ChannelOption.TCP_NODELAY, true)
                     .option(ChannelOption.SO_KEEPALIVE, true)
-                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Transports.WATER_MARK)
+                    .option(ChannelOption.WRITE_BUFFER_WATER_MARK, IoTransport.WATER_MARK)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, terms.connectMillis())
                     .handler(connection)
                     .connect(terms.address());

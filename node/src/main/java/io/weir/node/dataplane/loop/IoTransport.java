@@ -37,27 +37,27 @@ import org.slf4j.LoggerFactory;
  * @param name {@code io_uring}, {@code epoll} or {@code nio}
  * @param sharesPorts whether each loop can have its own listening socket on one port (SO_REUSEPORT)
  */
-public record Transports(
+public record IoTransport(
         String name,
         IoHandlerFactory handlers,
         Class<? extends ServerChannel> server,
         Class<? extends Channel> client,
         boolean sharesPorts) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Transports.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IoTransport.class);
 
     /** How much output is buffered for a slow peer before reading from the other side pauses. */
     public static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 256 * 1024);
 
     /** Event loops and their transport. */
-    public record Loops(Transports transport, MultiThreadIoEventLoopGroup group) {}
+    public record Loops(IoTransport transport, MultiThreadIoEventLoopGroup group) {}
 
     /**
      * Starts loops on the requested transport, or on the best working one if automatic.
      *
      * @throws IllegalStateException with the reason, if the requested one is unavailable
      */
-    public static Loops start(Transport wanted, Function<Transports, MultiThreadIoEventLoopGroup> loops) {
+    public static Loops start(Transport wanted, Function<IoTransport, MultiThreadIoEventLoopGroup> loops) {
         return switch (wanted) {
             case AUTO -> best(loops);
             case IO_URING -> required(ioUring(), IoUring.unavailabilityCause(), loops);
@@ -67,15 +67,15 @@ public record Transports(
     }
 
     /** Tries each in turn. Kernel support is not enough: io_uring rings can exceed the locked-memory limit. */
-    private static Loops best(Function<Transports, MultiThreadIoEventLoopGroup> loops) {
-        List<Transports> available = new ArrayList<>();
+    private static Loops best(Function<IoTransport, MultiThreadIoEventLoopGroup> loops) {
+        List<IoTransport> available = new ArrayList<>();
         if (IoUring.isAvailable()) {
             available.add(ioUring());
         }
         if (Epoll.isAvailable()) {
             available.add(epoll());
         }
-        for (Transports transport : available) {
+        for (IoTransport transport : available) {
             try {
                 return new Loops(transport, loops.apply(transport));
             } catch (RuntimeException e) {
@@ -89,9 +89,9 @@ public record Transports(
     }
 
     private static Loops required(
-            Transports transport,
+            IoTransport transport,
             @Nullable Throwable missing,
-            Function<Transports, MultiThreadIoEventLoopGroup> loops) {
+            Function<IoTransport, MultiThreadIoEventLoopGroup> loops) {
         if (missing != null) {
             throw new IllegalStateException("the transport " + transport.name + " does not work here: " + missing);
         }
@@ -106,8 +106,8 @@ public record Transports(
         return root;
     }
 
-    private static Transports ioUring() {
-        return new Transports(
+    private static IoTransport ioUring() {
+        return new IoTransport(
                 "io_uring",
                 IoUringIoHandler.newFactory(),
                 IoUringServerSocketChannel.class,
@@ -115,8 +115,8 @@ public record Transports(
                 true);
     }
 
-    private static Transports epoll() {
-        return new Transports(
+    private static IoTransport epoll() {
+        return new IoTransport(
                 "epoll",
                 PatchedEpollHandler.newFactory(),
                 EpollServerSocketChannel.class,
@@ -124,8 +124,8 @@ public record Transports(
                 true);
     }
 
-    private static Transports nio() {
-        return new Transports(
+    private static IoTransport nio() {
+        return new IoTransport(
                 "nio", NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class, false);
     }
 

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TransportsTest {
+class IoTransportTest {
     private final List<String> tried = new ArrayList<>();
 
     /** As where the memory that a process may lock is used up. */
-    private MultiThreadIoEventLoopGroup onlyNio(Transports transport) {
+    private MultiThreadIoEventLoopGroup onlyNio(IoTransport transport) {
         tried.add(transport.name());
         if (!transport.name().equals("nio")) {
             throw new IllegalStateException("failed to create a child event loop", new RuntimeException("ENOMEM"));
@@ -23,7 +23,7 @@ class TransportsTest {
 
     @Test
     void whatTheKernelHasButDoesNotGiveIsPassedOver() {
-        Transports.Loops loops = Transports.start(Transport.AUTO, this::onlyNio);
+        IoTransport.Loops loops = IoTransport.start(Transport.AUTO, this::onlyNio);
         loops.group().shutdownGracefully();
         assertThat(loops.transport().name()).isEqualTo("nio");
         assertThat(tried).endsWith("nio").doesNotHaveDuplicates();
@@ -31,7 +31,7 @@ class TransportsTest {
 
     @Test
     void whatIsAskedForIsNotReplaced() {
-        assertThatThrownBy(() -> Transports.start(Transport.EPOLL, this::onlyNio))
+        assertThatThrownBy(() -> IoTransport.start(Transport.EPOLL, this::onlyNio))
                 .isInstanceOf(IllegalStateException.class);
         assertThat(tried).doesNotContain("nio");
     }
