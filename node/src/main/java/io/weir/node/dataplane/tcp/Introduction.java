@@ -39,7 +39,7 @@ final class Introduction {
         if (known.readsNames()) {
             client.addBefore(new NameReader(this));
         } else {
-            named("", false);
+            route("", false);
         }
     }
 
@@ -50,11 +50,11 @@ final class Introduction {
         }
         if (!handshake.isSuccess()) {
             known.failed(handshake.cause());
-            connection.refuse(TcpEnd.BAD_START, null);
+            connection.reject(TcpEnd.BAD_START, null);
         } else if (known.established() && known.client() != null) {
-            named(known.client().serverName(), false);
+            route(known.client().serverName(), false);
         } else {
-            connection.refuse(TcpEnd.BAD_START, null);
+            connection.reject(TcpEnd.BAD_START, null);
         }
     }
 
@@ -62,11 +62,11 @@ final class Introduction {
      * @param serverName the SNI name; empty if none
      * @param helloSeen whether the client awaits a TLS reply, so that a rejection can be an alert
      */
-    void named(String serverName, boolean helloSeen) {
+    void route(String serverName, boolean helloSeen) {
         UpstreamPlan upstream = plan == null ? null : plan.choose(serverName);
         if (upstream == null) {
-            connection.knows(serverName);
-            connection.refuse(TcpEnd.NO_UPSTREAM, helloSeen ? Alert.UNRECOGNIZED_NAME : null);
+            connection.recordServerName(serverName);
+            connection.reject(TcpEnd.NO_UPSTREAM, helloSeen ? Alert.UNRECOGNIZED_NAME : null);
         } else {
             connection.connect(upstream, serverName);
         }
@@ -74,7 +74,7 @@ final class Introduction {
 
     /** Rejects a malformed ClientHello. */
     void malformed() {
-        connection.refuse(TcpEnd.BAD_START, Alert.DECODE_ERROR);
+        connection.reject(TcpEnd.BAD_START, Alert.DECODE_ERROR);
     }
 
     /**
@@ -102,10 +102,10 @@ final class Introduction {
             HelloReading reading = HelloReader.read(ByteBufUtil.getBytes(held));
             if (reading instanceof HelloReading.Complete complete) {
                 done = true;
-                introduction.named(complete.hello().serverName(), true);
+                introduction.route(complete.hello().serverName(), true);
             } else if (reading == HelloReading.Other.NOT_TLS) {
                 done = true;
-                introduction.named("", false);
+                introduction.route("", false);
             } else if (reading == HelloReading.Other.MALFORMED) {
                 done = true;
                 introduction.malformed();

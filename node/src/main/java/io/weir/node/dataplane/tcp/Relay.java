@@ -132,7 +132,7 @@ final class Relay {
     }
 
     /** Handles the idle timeout. A side with unsent data may still be reading, which raises no event. */
-    void onStill(long now) {
+    void onIdle(long now) {
         if (last != null && last.outputEnded()) {
             connection.finish(TcpEnd.CLOSED);
             return;

@@ -107,11 +107,11 @@ final class TcpAttempts {
             } else if (!connecting.isSuccess()) {
                 failed(this, TcpEnd.CONNECT_FAILED);
             } else if (known == null) {
-                BackendHeader.send(header, connecting.channel());
+                UpstreamProxyHeader.send(header, connecting.channel());
                 side.allowHalfClosure();
                 reached();
             } else {
-                BackendHeader.send(header, connecting.channel());
+                UpstreamProxyHeader.send(header, connecting.channel());
                 known.handshakeFuture().addListener(done -> secured(known, done.isSuccess(), done.cause()));
             }
         }
@@ -161,7 +161,7 @@ final class TcpAttempts {
         endpoint = target;
         begun++;
         if (!traffic.pools().tryOpen(upstream, target)) {
-            again(target, TcpEnd.OVERLOADED);
+            retry(target, TcpEnd.OVERLOADED);
             return;
         }
         loop.counters().begun(target.status());
@@ -186,10 +186,10 @@ final class TcpAttempts {
         traffic.pools().closed(target);
         int most = upstream.model().health().passive().consecutiveFailures();
         loop.counters().failed(target, most, loop.ejected());
-        again(target, why);
+        retry(target, why);
     }
 
-    private void again(EndpointPlan target, TcpEnd why) {
+    private void retry(EndpointPlan target, TcpEnd why) {
         reason = why;
         excluded |= bit(target);
         failures++;
@@ -219,12 +219,12 @@ final class TcpAttempts {
     }
 
     /** Number of retries. */
-    int further() {
+    int retryCount() {
         return Math.max(0, begun - 1);
     }
 
     /** Times out the current attempt. */
-    void late() {
+    void onTimeout() {
         Attempt attempt = current;
         if (attempt != null) {
             attempt.abandon();
@@ -248,10 +248,10 @@ final class TcpAttempts {
     }
 
     /** The PROXY header sent to an endpoint before anything else, including TLS. */
-    static final class BackendHeader {
+    static final class UpstreamProxyHeader {
         private static final byte[] NONE = {};
 
-        private BackendHeader() {}
+        private UpstreamProxyHeader() {}
 
         /** The header describing {@code client}; empty if the upstream does not use the PROXY protocol. */
         static byte[] of(UpstreamPlan upstream, Channel client, String serverName) {

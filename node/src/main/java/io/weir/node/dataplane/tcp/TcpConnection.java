@@ -12,7 +12,7 @@ import io.weir.node.dataplane.exchange.ProxiedAddresses;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
-import io.weir.node.dataplane.tcp.TcpAttempts.BackendHeader;
+import io.weir.node.dataplane.tcp.TcpAttempts.UpstreamProxyHeader;
 import io.weir.node.dataplane.tls.HelloHandler.Alert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Freshness;
@@ -42,7 +42,7 @@ public final class TcpConnection implements OpenConnection {
     private final @Nullable TlsConnection tls;
     private final boolean proxied;
     private final TcpSide client = new TcpSide(this);
-    private final Introduction introduction;
+    private final Introduction router;
     private final TcpSummary summary;
     private final TimerEntry clock = new TimerEntry() {
         @Override
@@ -78,7 +78,7 @@ public final class TcpConnection implements OpenConnection {
         this.gate = gate;
         this.tls = tls;
         this.proxied = proxied;
-        this.introduction = new Introduction(this, client, tls);
+        this.router = new Introduction(this, client, tls);
         this.summary = new TcpSummary(gate.name());
     }
 
@@ -111,9 +111,9 @@ public final class TcpConnection implements OpenConnection {
     }
 
     /** Called when the PROXY header has been read. */
-    void onTold() {
+    void onProxyHeader() {
         if (phase == Phase.START && ProxiedAddresses.client(client.channel()) instanceof InetSocketAddress announced) {
-            summary.isOf(announced.getAddress());
+            summary.setClient(announced.getAddress());
             start();
         }
     }
@@ -142,23 +142,23 @@ public final class TcpConnection implements OpenConnection {
         if (plan == null) {
             finish(TcpEnd.NO_UPSTREAM);
         } else {
-            introduction.begin(plan);
+            router.begin(plan);
         }
     }
 
     void onHandshake(TcpSide side, SslHandshakeCompletionEvent handshake) {
         if (side == client && phase == Phase.START) {
-            introduction.onHandshake(handshake);
+            router.onHandshake(handshake);
         }
     }
 
     /** Records the SNI name. */
-    void knows(String serverName) {
+    void recordServerName(String serverName) {
         summary.serverName = serverName;
     }
 
     /** @param alert sent to the client first; null for none */
-    void refuse(TcpEnd how, @Nullable Alert alert) {
+    void reject(TcpEnd how, @Nullable Alert alert) {
         if (alert == null) {
             finish(how);
         } else if (phase == Phase.START) {
@@ -175,7 +175,7 @@ public final class TcpConnection implements OpenConnection {
             return;
         }
         phase = Phase.CONNECT;
-        knows(serverName);
+        recordServerName(serverName);
         client.setReading(false);
         idleNanos = upstream.model().timeouts().idle().toNanos();
         meter = loop.recorder().tcpBegun(gate.name(), upstream.name());
@@ -184,7 +184,7 @@ public final class TcpConnection implements OpenConnection {
                 traffic,
                 upstream,
                 summary.clientAddress(),
-                BackendHeader.of(upstream, client.channel(), serverName));
+                UpstreamProxyHeader.of(upstream, client.channel(), serverName));
         attempts = begun;
         summary.upstream = upstream;
         summary.attempts = begun;
@@ -256,12 +256,12 @@ public final class TcpConnection implements OpenConnection {
             }
             case CONNECT -> {
                 if (known != null) {
-                    known.late();
+                    known.onTimeout();
                 }
             }
             case FORWARD -> {
                 if (relay != null) {
-                    relay.onStill(now);
+                    relay.onIdle(now);
                 }
             }
             case CLOSE -> cut();

@@ -210,7 +210,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
         } else if (event instanceof SslCloseCompletionEvent end && end.isSuccess()) {
             inputEnded(true);
         } else if (event == ProxiedAddresses.HeaderRead.TOLD) {
-            connection.onTold();
+            connection.onProxyHeader();
         } else if (event instanceof SslHandshakeCompletionEvent handshake) {
             connection.onHandshake(this, handshake);
         }

@@ -31,11 +31,11 @@ final class TcpSummary implements TcpRecord {
     }
 
     void begin(InetAddress client) {
-        isOf(client);
+        setClient(client);
         startNanos = System.nanoTime();
     }
 
-    void isOf(InetAddress client) {
+    void setClient(InetAddress client) {
         clientAddress = client.getAddress();
     }
 
@@ -103,6 +103,6 @@ final class TcpSummary implements TcpRecord {
     @Override
     public int retries() {
         TcpAttempts known = attempts;
-        return known == null ? 0 : known.further();
+        return known == null ? 0 : known.retryCount();
     }
 }
