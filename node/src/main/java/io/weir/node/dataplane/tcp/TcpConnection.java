@@ -42,7 +42,7 @@ public final class TcpConnection implements OpenConnection {
     private final @Nullable TlsConnection tls;
     private final boolean proxied;
     private final TcpSide client = new TcpSide(this);
-    private final Introduction router;
+    private final SniRouter router;
     private final TcpSummary summary;
     private final TimerEntry clock = new TimerEntry() {
         @Override
@@ -78,7 +78,7 @@ public final class TcpConnection implements OpenConnection {
         this.gate = gate;
         this.tls = tls;
         this.proxied = proxied;
-        this.router = new Introduction(this, client, tls);
+        this.router = new SniRouter(this, client, tls);
         this.summary = new TcpSummary(gate.name());
     }
 

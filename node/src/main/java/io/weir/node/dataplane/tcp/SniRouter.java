@@ -16,14 +16,14 @@ import io.weir.node.state.UpstreamPlan;
 import org.jspecify.annotations.Nullable;
 
 /** Routes a TCP connection by the client's TLS server name. Confined to its loop. */
-final class Introduction {
+final class SniRouter {
     private final TcpConnection connection;
     private final TcpSide client;
     private final @Nullable TlsConnection tls;
     private @Nullable TcpPlan plan;
 
     /** @param tls null if TLS is not terminated here */
-    Introduction(TcpConnection connection, TcpSide client, @Nullable TlsConnection tls) {
+    SniRouter(TcpConnection connection, TcpSide client, @Nullable TlsConnection tls) {
         this.connection = connection;
         this.client = client;
         this.tls = tls;
@@ -82,11 +82,11 @@ final class Introduction {
      * Confined to its loop.
      */
     private static final class NameReader extends ChannelInboundHandlerAdapter {
-        private final Introduction introduction;
+        private final SniRouter introduction;
         private @Nullable ByteBuf held;
         private boolean done;
 
-        NameReader(Introduction introduction) {
+        NameReader(SniRouter introduction) {
             this.introduction = introduction;
         }
 
