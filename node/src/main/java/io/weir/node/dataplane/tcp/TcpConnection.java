@@ -53,7 +53,7 @@ public final class TcpConnection implements OpenConnection {
     private Phase phase = Phase.START;
     private @Nullable TcpSide backend;
     private @Nullable TcpAttempts attempts;
-    private @Nullable Relay relay;
+    private @Nullable TcpRelay relay;
     private @Nullable ByteBuf pending;
     private TcpMeter meter = TcpMeter.NONE;
     private long idleNanos;
@@ -201,7 +201,7 @@ public final class TcpConnection implements OpenConnection {
         summary.connectedNanos = System.nanoTime();
         ByteBuf first = pending;
         pending = null;
-        Relay begun = new Relay(this, client, side, summary, meter, idleNanos);
+        TcpRelay begun = new TcpRelay(this, client, side, summary, meter, idleNanos);
         relay = begun;
         begun.begin(first);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class TcpSide extends ChannelInboundHandlerAdapter {
     private final TcpConnection connection;
     private @Nullable Channel channel;
-    private @Nullable Relay relay;
+    private @Nullable TcpRelay relay;
     private String name = "";
     private boolean inputEnded;
     private boolean outputEnded;
@@ -56,7 +56,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
     }
 
     /** Sends events to the relay, or to the connection if null. */
-    void relayBy(@Nullable Relay newRelay) {
+    void relayBy(@Nullable TcpRelay newRelay) {
         relay = newRelay;
     }
 

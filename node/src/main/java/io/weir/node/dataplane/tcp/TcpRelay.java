@@ -6,7 +6,7 @@ import io.weir.node.state.TcpRecord.TcpEnd;
 import org.jspecify.annotations.Nullable;
 
 /** Relays bytes between two sides, with backpressure and half-close. Confined to its loop. */
-final class Relay {
+final class TcpRelay {
     private static final long LINGER_NANOS = 2_000_000_000L;
 
     private final TcpConnection connection;
@@ -18,7 +18,7 @@ final class Relay {
     private @Nullable TcpSide last;
     private long unsentBefore = -1;
 
-    Relay(
+    TcpRelay(
             TcpConnection connection,
             TcpSide client,
             TcpSide backend,
