@@ -6,10 +6,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.loop.DirectBuffers;
-import io.weir.node.dataplane.tls.HelloHandler.Alert;
+import io.weir.node.dataplane.tls.HelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.decide.tls.HelloReader;
-import io.weir.node.decide.tls.HelloReader.HelloReading;
+import io.weir.node.decide.tls.HelloReader.HelloParseResult;
 import io.weir.node.state.Snapshot.TcpPlan;
 import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
@@ -66,7 +66,7 @@ final class SniRouter {
         UpstreamPlan upstream = plan == null ? null : plan.choose(serverName);
         if (upstream == null) {
             connection.recordServerName(serverName);
-            connection.reject(TcpEnd.NO_UPSTREAM, helloSeen ? Alert.UNRECOGNIZED_NAME : null);
+            connection.reject(TcpEnd.NO_UPSTREAM, helloSeen ? TlsAlert.UNRECOGNIZED_NAME : null);
         } else {
             connection.connect(upstream, serverName);
         }
@@ -74,7 +74,7 @@ final class SniRouter {
 
     /** Rejects a malformed ClientHello. */
     void malformed() {
-        connection.reject(TcpEnd.BAD_START, Alert.DECODE_ERROR);
+        connection.reject(TcpEnd.BAD_START, TlsAlert.DECODE_ERROR);
     }
 
     /**
@@ -99,14 +99,14 @@ final class SniRouter {
             }
             ByteBuf before = held;
             held = before == null ? in : DirectBuffers.join(before, in);
-            HelloReading reading = HelloReader.read(ByteBufUtil.getBytes(held));
-            if (reading instanceof HelloReading.Complete complete) {
+            HelloParseResult reading = HelloReader.read(ByteBufUtil.getBytes(held));
+            if (reading instanceof HelloParseResult.Complete complete) {
                 done = true;
                 introduction.route(complete.hello().serverName(), true);
-            } else if (reading == HelloReading.Other.NOT_TLS) {
+            } else if (reading == HelloParseResult.Other.NOT_TLS) {
                 done = true;
                 introduction.route("", false);
-            } else if (reading == HelloReading.Other.MALFORMED) {
+            } else if (reading == HelloParseResult.Other.MALFORMED) {
                 done = true;
                 introduction.malformed();
             }

@@ -13,7 +13,7 @@ import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tcp.TcpAttempts.UpstreamProxyHeader;
-import io.weir.node.dataplane.tls.HelloHandler.Alert;
+import io.weir.node.dataplane.tls.HelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Recorder.ConnectionRefusal;
@@ -158,7 +158,7 @@ public final class TcpConnection implements OpenConnection {
     }
 
     /** @param alert sent to the client first; null for none */
-    void reject(TcpEnd how, @Nullable Alert alert) {
+    void reject(TcpEnd how, @Nullable TlsAlert alert) {
         if (alert == null) {
             finish(how);
         } else if (phase == Phase.START) {

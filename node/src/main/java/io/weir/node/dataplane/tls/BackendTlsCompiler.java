@@ -14,7 +14,7 @@ import io.weir.config.model.Upstream;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTls;
 import io.weir.node.dataplane.tls.ClientTrust.TrustAnchors;
-import io.weir.node.dataplane.tls.TlsEngine.TlsLibrary;
+import io.weir.node.dataplane.tls.TlsEngine.TlsProfiles;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.policy.api.StagingException;
@@ -40,7 +40,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
     private static final Logger LOG = LoggerFactory.getLogger(BackendTlsCompiler.class);
 
     private final TlsPorts ports;
-    private final Map<String, WeakReference<UpstreamContext>> byUpstream = new HashMap<>();
+    private final Map<String, WeakReference<UpstreamTlsContext>> byUpstream = new HashMap<>();
 
     /** @param blocking reloads changed certificates */
     public BackendTlsCompiler(TlsPorts ports, Executor blocking) {
@@ -54,16 +54,16 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
             return null;
         }
         UpstreamTls settings = upstream.tls().get();
-        UpstreamContext context = context(upstream.name(), settings, upstream.protocol());
+        UpstreamTlsContext context = context(upstream.name(), settings, upstream.protocol());
         String host = endpoint.address().host();
         return new EndpointTls(context::current, settings.serverName().orElse(host), context.sessions(endpoint.id()));
     }
 
-    private UpstreamContext context(String upstream, UpstreamTls settings, UpstreamProtocol protocol) {
-        WeakReference<UpstreamContext> known = byUpstream.get(upstream);
-        UpstreamContext context = known == null ? null : known.get();
+    private UpstreamTlsContext context(String upstream, UpstreamTls settings, UpstreamProtocol protocol) {
+        WeakReference<UpstreamTlsContext> known = byUpstream.get(upstream);
+        UpstreamTlsContext context = known == null ? null : known.get();
         if (context == null || !context.settings().equals(settings) || context.protocol() != protocol) {
-            context = new UpstreamContext(settings, protocol, ports);
+            context = new UpstreamTlsContext(settings, protocol, ports);
         }
         try {
             context.refresh();
@@ -76,11 +76,11 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
 
     /** Reloads changed files and certificates. Blocks. Failures are logged and change nothing. */
     public synchronized void refresh() {
-        for (Iterator<Map.Entry<String, WeakReference<UpstreamContext>>> all =
+        for (Iterator<Map.Entry<String, WeakReference<UpstreamTlsContext>>> all =
                         byUpstream.entrySet().iterator();
                 all.hasNext(); ) {
-            Map.Entry<String, WeakReference<UpstreamContext>> one = all.next();
-            UpstreamContext context = one.getValue().get();
+            Map.Entry<String, WeakReference<UpstreamTlsContext>> one = all.next();
+            UpstreamTlsContext context = one.getValue().get();
             if (context == null) {
                 all.remove();
             } else {
@@ -89,7 +89,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         }
     }
 
-    private static void refresh(String upstream, UpstreamContext context) {
+    private static void refresh(String upstream, UpstreamTlsContext context) {
         try {
             if (context.refresh()) {
                 LOG.info("upstream {}: the TLS files were reloaded for new connections", upstream);
@@ -106,7 +106,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
      * The client TLS context of one upstream. Rebuilt with an empty session cache when its trust or certificate changes, so
      * that old sessions are not resumed. Thread-safe.
      */
-    private static final class UpstreamContext {
+    private static final class UpstreamTlsContext {
         private final UpstreamTls settings;
         private final UpstreamProtocol protocol;
         private final TlsPorts ports;
@@ -116,7 +116,7 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
         private volatile @Nullable SslContext context;
 
         /** Unusable until the first {@link #refresh}. */
-        UpstreamContext(UpstreamTls settings, UpstreamProtocol protocol, TlsPorts ports) {
+        UpstreamTlsContext(UpstreamTls settings, UpstreamProtocol protocol, TlsPorts ports) {
             this.settings = settings;
             this.protocol = protocol;
             this.ports = ports;
@@ -171,8 +171,8 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
             SslContextBuilder builder = SslContextBuilder.forClient()
                     // Contexts are few and engines long-lived, so the garbage collector frees them.
                     .sslProvider(ports.engine() == TlsEngine.BORINGSSL ? SslProvider.OPENSSL : SslProvider.JDK)
-                    .protocols(TlsLibrary.protocols(settings.profile()))
-                    .ciphers(TlsLibrary.suites(settings.profile()), SupportedCipherSuiteFilter.INSTANCE)
+                    .protocols(TlsProfiles.protocols(settings.profile()))
+                    .ciphers(TlsProfiles.suites(settings.profile()), SupportedCipherSuiteFilter.INSTANCE)
                     .applicationProtocolConfig(alpn(protocol))
                     .endpointIdentificationAlgorithm(settings.verify() ? "HTTPS" : null);
             if (!settings.verify()) {

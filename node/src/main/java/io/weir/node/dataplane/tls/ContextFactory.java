@@ -13,7 +13,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.config.model.TlsProfile;
-import io.weir.node.dataplane.tls.TlsEngine.TlsLibrary;
+import io.weir.node.dataplane.tls.TlsEngine.TlsProfiles;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.util.List;
 import javax.net.ssl.SSLException;
@@ -26,7 +26,7 @@ final class ContextFactory {
     /** Netty passes the key through an in-memory key store. The default type runs 10,000 key derivation rounds. */
     private static final String QUICK_STORE = "JKS";
 
-    private static final TrustManager NOBODY = new NobodyTrusted();
+    private static final TrustManager REJECT_ALL = new NobodyTrusted();
 
     private final TlsEngine engine;
     private final TlsProfile profile;
@@ -66,9 +66,9 @@ final class ContextFactory {
         SslContextBuilder builder = SslContextBuilder.forServer(material.key(), material.chain())
                 .keyStoreType(QUICK_STORE)
                 .sslProvider(engine.provider())
-                .protocols(TlsLibrary.protocols(profile))
-                .ciphers(TlsLibrary.suites(profile), SupportedCipherSuiteFilter.INSTANCE)
-                .trustManager(trust == null ? NOBODY : trust)
+                .protocols(TlsProfiles.protocols(profile))
+                .ciphers(TlsProfiles.suites(profile), SupportedCipherSuiteFilter.INSTANCE)
+                .trustManager(trust == null ? REJECT_ALL : trust)
                 .clientAuth(clientAuth)
                 .applicationProtocolConfig(alpn());
         if (engine == TlsEngine.BORINGSSL) {

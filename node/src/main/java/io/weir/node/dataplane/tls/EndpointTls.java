@@ -5,7 +5,7 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
-import io.weir.node.dataplane.tls.TlsConnection.EngineView;
+import io.weir.node.dataplane.tls.TlsConnection.HandshakeInfo;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import java.util.List;
 import java.util.function.Supplier;
@@ -36,7 +36,7 @@ public final class EndpointTls implements BackendTls {
 
     /** @param begunMillis the connection's wall-clock start time */
     public static boolean isResumed(SslHandler handler, long begunMillis) {
-        return new EngineView(handler.engine()).isResumed(begunMillis);
+        return new HandshakeInfo(handler.engine()).isResumed(begunMillis);
     }
 
     /** Whether ALPN selected HTTP/2. No selection means HTTP/1.1. */

@@ -11,7 +11,7 @@ import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.tls.TlsPorts.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.decide.tls.HelloReader;
-import io.weir.node.decide.tls.HelloReader.HelloReading;
+import io.weir.node.decide.tls.HelloReader.HelloParseResult;
 import io.weir.node.state.Recorder.TlsHandshake;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -46,13 +46,13 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
         }
         ByteBuf before = held;
         held = before == null ? in : DirectBuffers.join(before, in);
-        HelloReading reading = HelloReader.read(ByteBufUtil.getBytes(held));
-        if (reading instanceof HelloReading.Complete complete) {
+        HelloParseResult reading = HelloReader.read(ByteBufUtil.getBytes(held));
+        if (reading instanceof HelloParseResult.Complete complete) {
             choose(context, complete.hello());
-        } else if (reading == HelloReading.Other.NOT_TLS) {
-            refuse(context, TlsHandshake.NOT_TLS, looksLikeHttp(held) ? PLAIN : new byte[0]);
-        } else if (reading == HelloReading.Other.MALFORMED) {
-            refuse(context, TlsHandshake.FAILED, Alert.DECODE_ERROR.bytes());
+        } else if (reading == HelloParseResult.Other.NOT_TLS) {
+            reject(context, TlsHandshake.NOT_TLS, looksLikeHttp(held) ? PLAIN : new byte[0]);
+        } else if (reading == HelloParseResult.Other.MALFORMED) {
+            reject(context, TlsHandshake.FAILED, TlsAlert.DECODE_ERROR.bytes());
         }
     }
 
@@ -65,13 +65,13 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
         }
-        if (!isServed(hello.protocols(), front.terms().protocols())) {
-            refuse(context, TlsHandshake.NO_PROTOCOL, Alert.NO_APPLICATION_PROTOCOL.bytes());
+        if (!isServed(hello.protocols(), front.settings().protocols())) {
+            reject(context, TlsHandshake.NO_PROTOCOL, TlsAlert.NO_APPLICATION_PROTOCOL.bytes());
             return;
         }
         ShownCertificate shown = front.choose(hello);
         if (shown == null) {
-            refuse(context, TlsHandshake.UNKNOWN_NAME, Alert.UNRECOGNIZED_NAME.bytes());
+            reject(context, TlsHandshake.UNKNOWN_NAME, TlsAlert.UNRECOGNIZED_NAME.bytes());
         } else {
             begin(context, shown, hello, false);
         }
@@ -97,7 +97,7 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void refuse(ChannelHandlerContext context, TlsHandshake how, byte[] answer) {
+    private void reject(ChannelHandlerContext context, TlsHandshake how, byte[] answer) {
         refused = true;
         drop();
         connection.end(how);
@@ -123,14 +123,14 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** A fatal alert for a hello rejected before any engine sees it (RFC 8446 §6). Sent unencrypted, as there are no keys yet. */
-    public enum Alert {
+    public enum TlsAlert {
         DECODE_ERROR(50),
         UNRECOGNIZED_NAME(112),
         NO_APPLICATION_PROTOCOL(120);
 
         private final int number;
 
-        Alert(int number) {
+        TlsAlert(int number) {
             this.number = number;
         }
 

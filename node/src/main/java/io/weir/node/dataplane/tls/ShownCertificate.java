@@ -52,7 +52,7 @@ final class ShownCertificate {
     }
 
     /** Sets the session ticket keys; the first issues tickets. If empty, the library uses its own. */
-    void resumeBy(OpenSslSessionTicketKey[] keys) {
+    void setTicketKeys(OpenSslSessionTicketKey[] keys) {
         if (keys.length > 0 && context.sessionContext() instanceof OpenSslSessionContext sessions) {
             sessions.setTicketKeys(keys);
         }

@@ -77,7 +77,7 @@ public final class TlsConnection {
         if (known == null) {
             return false;
         }
-        EngineView engine = new EngineView(known.engine());
+        HandshakeInfo engine = new HandshakeInfo(known.engine());
         boolean resumed = engine.isResumed(begunMillis);
         ClientTls tls = engine.client(serverName);
         ClientTrust trust = front.trust();
@@ -90,7 +90,7 @@ public final class TlsConnection {
         }
         end(resumed ? TlsHandshake.RESUMED : TlsHandshake.FULL);
         client = tls;
-        if (front.terms().client().filter(terms -> terms.forward()).isPresent()) {
+        if (front.settings().client().filter(terms -> terms.forward()).isPresent()) {
             requestLines = ClientCertificateLines.of(tls.clientChain());
         }
         return !challenge;
@@ -156,7 +156,7 @@ public final class TlsConnection {
                 if (one instanceof ClosedChannelException) {
                     return TlsHandshake.GONE;
                 }
-                if (one instanceof CertificateException || saysNoCertificate(one)) {
+                if (one instanceof CertificateException || isMissingCertificate(one)) {
                     return TlsHandshake.CLIENT_CERTIFICATE;
                 }
             }
@@ -168,7 +168,7 @@ public final class TlsConnection {
         }
 
         /** Matches the BoringSSL and JDK messages for a missing required client certificate. */
-        private static boolean saysNoCertificate(Throwable one) {
+        private static boolean isMissingCertificate(Throwable one) {
             String message = String.valueOf(one.getMessage());
             return message.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")
                     || message.contains("Empty client certificate");
@@ -209,7 +209,7 @@ public final class TlsConnection {
     }
 
     /** Reads handshake results from an engine. */
-    record EngineView(SSLEngine engine) {
+    record HandshakeInfo(SSLEngine engine) {
         /** Whether the session was resumed. */
         boolean isResumed(long begunMillis) {
             if (engine instanceof ReferenceCountedOpenSslEngine boring) {

@@ -32,7 +32,7 @@ public enum TlsEngine {
     }
 
     /** Maps TLS profiles to protocol versions and cipher suites. */
-    static final class TlsLibrary {
+    static final class TlsProfiles {
         private static final List<String> SUITES_13 =
                 List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
@@ -45,7 +45,7 @@ public enum TlsEngine {
                 "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
                 "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
-        private TlsLibrary() {}
+        private TlsProfiles() {}
 
         static List<String> protocols(TlsProfile profile) {
             return profile == TlsProfile.MODERN ? List.of("TLSv1.3") : List.of("TLSv1.3", "TLSv1.2");

@@ -27,7 +27,7 @@ public final class TlsFront {
     private static final Logger LOG = LoggerFactory.getLogger(TlsFront.class);
 
     private final String listener;
-    private final ListenerTls terms;
+    private final ListenerTls settings;
     private final TlsPorts ports;
     private final Map<String, ShownCertificate> shown = new LinkedHashMap<>();
     private volatile CertificateTable<ShownCertificate> table;
@@ -40,7 +40,7 @@ public final class TlsFront {
      */
     TlsFront(Listener listener, ListenerTls terms, TlsPorts ports, OpenSslSessionTicketKey[] keys) {
         this.listener = listener.name();
-        this.terms = terms;
+        this.settings = terms;
         this.ports = ports;
         this.keys = keys;
         try {
@@ -55,7 +55,7 @@ public final class TlsFront {
     }
 
     private @Nullable ClientTrust readTrust() throws IOException {
-        ListenerTls.Client client = terms.client().orElse(null);
+        ListenerTls.Client client = settings.client().orElse(null);
         return client == null ? null : ClientTrust.read(client, ports.secrets());
     }
 
@@ -63,8 +63,8 @@ public final class TlsFront {
         return listener;
     }
 
-    ListenerTls terms() {
-        return terms;
+    ListenerTls settings() {
+        return settings;
     }
 
     /** Null if client certificates are not requested. */
@@ -89,7 +89,7 @@ public final class TlsFront {
     /** Rebuilds contexts whose inputs changed. Unusable inputs change nothing. */
     synchronized void refresh() {
         boolean changed = refreshTrust();
-        for (String name : terms.certificates()) {
+        for (String name : settings.certificates()) {
             try {
                 changed |= update(name);
             } catch (IOException | IllegalArgumentException e) {
@@ -131,41 +131,41 @@ public final class TlsFront {
         if (now == null || before != null && before.material().equals(now)) {
             return false;
         }
-        ContextFactory contexts = new ContextFactory(ports.engine(), terms, sessions(), trust);
+        ContextFactory contexts = new ContextFactory(ports.engine(), settings, sessionIdContext(), trust);
         ShownCertificate made = contexts.make(now);
-        made.resumeBy(keys);
+        made.setTicketKeys(keys);
         shown.put(name, made);
         return true;
     }
 
     /** The session id context: sessions resume for the same listener and trust, with any server certificate. */
-    private byte[] sessions() {
+    private byte[] sessionIdContext() {
         MessageDigest digest = Sha256.digest();
-        digest.update((listener + '\n' + terms.client().map(ListenerTls.Client::mode) + '\n')
+        digest.update((listener + '\n' + settings.client().map(ListenerTls.Client::mode) + '\n')
                 .getBytes(StandardCharsets.UTF_8));
         ClientTrust known = trust;
         return digest.digest(known == null ? new byte[0] : known.digest());
     }
 
     /** Replaces the session ticket keys. */
-    synchronized void resumeBy(OpenSslSessionTicketKey[] newKeys) {
+    synchronized void setTicketKeys(OpenSslSessionTicketKey[] newKeys) {
         keys = newKeys;
-        shown.values().forEach(one -> one.resumeBy(newKeys));
+        shown.values().forEach(one -> one.setTicketKeys(newKeys));
     }
 
     private synchronized CertificateTable<ShownCertificate> newTable() {
         List<ShownCertificate> all = new ArrayList<>();
-        for (String name : terms.certificates()) {
+        for (String name : settings.certificates()) {
             ShownCertificate one = shown.get(name);
             if (one != null) {
                 all.add(one);
             }
         }
-        String standard = terms.standard().orElse(terms.certificates().get(0));
-        return new CertificateTable<>(all, shown.get(standard), terms.strictSni(), ShownCertificate.DESCRIPTION);
+        String standard = settings.standard().orElse(settings.certificates().get(0));
+        return new CertificateTable<>(all, shown.get(standard), settings.strictSni(), ShownCertificate.DESCRIPTION);
     }
 
     boolean uses(String certificate) {
-        return terms.certificates().contains(certificate);
+        return settings.certificates().contains(certificate);
     }
 }

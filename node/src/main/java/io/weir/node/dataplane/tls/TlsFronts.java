@@ -19,7 +19,7 @@ public final class TlsFronts {
 
     public TlsFronts(TlsPorts ports) {
         this.ports = ports;
-        ports.tickets().onKeys(this::resumeBy);
+        ports.tickets().onKeys(this::setTicketKeys);
         ports.certificates().onChange(this::changed);
     }
 
@@ -44,7 +44,7 @@ public final class TlsFronts {
         live.addAll(fronts);
         for (TlsFront front : live) {
             front.refresh();
-            front.resumeBy(keys);
+            front.setTicketKeys(keys);
         }
     }
 
@@ -61,7 +61,7 @@ public final class TlsFronts {
         live.forEach(TlsFront::refresh);
     }
 
-    private synchronized void resumeBy(List<TicketKey> newKeys) {
+    private synchronized void setTicketKeys(List<TicketKey> newKeys) {
         List<OpenSslSessionTicketKey> ordered = new ArrayList<>();
         for (TicketKey one : newKeys) {
             // The library issues tickets with the first key.
@@ -69,6 +69,6 @@ public final class TlsFronts {
                     one.issuing() ? 0 : ordered.size(), new OpenSslSessionTicketKey(one.name(), one.hmac(), one.aes()));
         }
         keys = ordered.toArray(OpenSslSessionTicketKey[]::new);
-        live.forEach(front -> front.resumeBy(keys));
+        live.forEach(front -> front.setTicketKeys(keys));
     }
 }

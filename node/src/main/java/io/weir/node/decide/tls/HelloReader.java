@@ -1,8 +1,8 @@
 package io.weir.node.decide.tls;
 
 import io.weir.node.decide.tls.ClientHello.KeyType;
-import io.weir.node.decide.tls.HelloReader.HelloReading.Complete;
-import io.weir.node.decide.tls.HelloReader.HelloReading.Other;
+import io.weir.node.decide.tls.HelloReader.HelloParseResult.Complete;
+import io.weir.node.decide.tls.HelloReader.HelloParseResult.Other;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -36,7 +36,7 @@ public final class HelloReader {
     }
 
     /** @param received all bytes so far, from the first on */
-    public static HelloReading read(byte[] received) {
+    public static HelloParseResult read(byte[] received) {
         if (received.length == 0) {
             return Other.MORE;
         }
@@ -85,7 +85,7 @@ public final class HelloReader {
         return count >= MESSAGE_HEAD && count >= MESSAGE_HEAD + number(message, 1, 3);
     }
 
-    private HelloReading hello() {
+    private HelloParseResult hello() {
         int at = MESSAGE_HEAD + 2 + RANDOM_BYTES;
         at += 1 + number(bytes, at, 1);
         int suites = number(bytes, at, 2);
@@ -219,11 +219,11 @@ public final class HelloReader {
     }
 
     /** The result of parsing a connection's first bytes. */
-    public sealed interface HelloReading {
-        record Complete(ClientHello hello) implements HelloReading {}
+    public sealed interface HelloParseResult {
+        record Complete(ClientHello hello) implements HelloParseResult {}
 
         /** Results without a hello. */
-        enum Other implements HelloReading {
+        enum Other implements HelloParseResult {
             /** More bytes are needed. */
             MORE,
             NOT_TLS,

@@ -3,8 +3,8 @@ package io.weir.node.decide.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.tls.ClientHello.KeyType;
-import io.weir.node.decide.tls.HelloReader.HelloReading.Complete;
-import io.weir.node.decide.tls.HelloReader.HelloReading.Other;
+import io.weir.node.decide.tls.HelloReader.HelloParseResult.Complete;
+import io.weir.node.decide.tls.HelloReader.HelloParseResult.Other;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
