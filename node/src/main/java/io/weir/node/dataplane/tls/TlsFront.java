@@ -131,7 +131,7 @@ public final class TlsFront {
         if (now == null || before != null && before.material().equals(now)) {
             return false;
         }
-        ContextFactory contexts = new ContextFactory(ports.engine(), settings, sessionIdContext(), trust);
+        ServerContextFactory contexts = new ServerContextFactory(ports.engine(), settings, sessionIdContext(), trust);
         ShownCertificate made = contexts.make(now);
         made.setTicketKeys(keys);
         shown.put(name, made);

@@ -65,11 +65,11 @@ public final class TlsPorts {
         private static final Logger LOG = LoggerFactory.getLogger(ChallengeCertificates.class);
         private static final int MAX = 16;
 
-        private final ContextFactory contexts;
+        private final ServerContextFactory contexts;
         private final Map<CertificateMaterial, ShownCertificate> made = new LinkedHashMap<>();
 
         ChallengeCertificates(TlsEngine engine) {
-            contexts = ContextFactory.challenges(engine, PROTOCOL);
+            contexts = ServerContextFactory.challenges(engine, PROTOCOL);
         }
 
         synchronized @Nullable ShownCertificate of(CertificateMaterial material) {

@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a listener's TLS contexts. All its certificates share versions, cipher suites and other settings. */
-final class ContextFactory {
+final class ServerContextFactory {
     private static final String[] GROUPS = {"X25519", "P-256", "P-384"};
     /** Netty passes the key through an in-memory key store. The default type runs 10,000 key derivation rounds. */
     private static final String QUICK_STORE = "JKS";
@@ -36,7 +36,7 @@ final class ContextFactory {
     private final @Nullable ClientTrust trust;
 
     /** @param sessions the session id context, at most 32 bytes; sessions resume on all contexts and nodes that share it */
-    ContextFactory(TlsEngine engine, ListenerTls terms, byte[] sessions, @Nullable ClientTrust trust) {
+    ServerContextFactory(TlsEngine engine, ListenerTls terms, byte[] sessions, @Nullable ClientTrust trust) {
         this.engine = engine;
         this.profile = terms.profile();
         this.protocols = terms.protocols();
@@ -47,7 +47,7 @@ final class ContextFactory {
                 .orElse(ClientAuth.NONE);
     }
 
-    private ContextFactory(TlsEngine engine, String protocol) {
+    private ServerContextFactory(TlsEngine engine, String protocol) {
         this.engine = engine;
         this.profile = TlsProfile.INTERMEDIATE;
         this.protocols = List.of(protocol);
@@ -57,8 +57,8 @@ final class ContextFactory {
     }
 
     /** For ACME challenge certificates, which use their own ALPN protocol (RFC 8737). */
-    static ContextFactory challenges(TlsEngine engine, String protocol) {
-        return new ContextFactory(engine, protocol);
+    static ServerContextFactory challenges(TlsEngine engine, String protocol) {
+        return new ServerContextFactory(engine, protocol);
     }
 
     /** Takes about a millisecond; never call on an event loop. */
