@@ -19,7 +19,7 @@ import io.weir.node.dataplane.http1.Http1ClientConnection;
 import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tcp.TcpConnection;
-import io.weir.node.dataplane.tls.HelloHandler;
+import io.weir.node.dataplane.tls.ClientHelloHandler;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.dataplane.tls.TlsFront;
 import io.weir.node.state.Recorder;
@@ -164,7 +164,7 @@ final class ListenerBinder {
             TlsConnection tls =
                     front == null ? null : new TlsConnection(front, one.loop().recorder());
             if (tls != null) {
-                channel.pipeline().addLast(new HelloHandler(tls));
+                channel.pipeline().addLast(new ClientHelloHandler(tls));
             }
             channel.pipeline().addLast(handler(one, tls, proxied));
         }

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.loop.DirectBuffers;
-import io.weir.node.dataplane.tls.HelloHandler.TlsAlert;
+import io.weir.node.dataplane.tls.ClientHelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.decide.tls.HelloReader;
 import io.weir.node.decide.tls.HelloReader.HelloParseResult;

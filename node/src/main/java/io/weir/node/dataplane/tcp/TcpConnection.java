@@ -13,7 +13,7 @@ import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tcp.TcpAttempts.UpstreamProxyHeader;
-import io.weir.node.dataplane.tls.HelloHandler.TlsAlert;
+import io.weir.node.dataplane.tls.ClientHelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Recorder.ConnectionRefusal;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The first handler on a TLS connection. Waits for the ClientHello, selects the certificate and replaces itself with
  * the engine, which rereads the same bytes. Confined to its loop.
  */
-public final class HelloHandler extends ChannelInboundHandlerAdapter {
+public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
     private static final byte[] PLAIN =
             ("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: 47\r\n"
                             + "Connection: close\r\n\r\nThis port speaks TLS: use https instead of http")
@@ -33,7 +33,7 @@ public final class HelloHandler extends ChannelInboundHandlerAdapter {
     private boolean refused;
 
     /** @param connection receives the selection */
-    public HelloHandler(TlsConnection connection) {
+    public ClientHelloHandler(TlsConnection connection) {
         this.connection = connection;
     }
 
