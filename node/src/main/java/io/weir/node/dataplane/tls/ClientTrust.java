@@ -31,7 +31,7 @@ import javax.security.auth.x500.X500Principal;
  * Accepts client certificates that chain to a CA in the trust file, permit client authentication, are within their
  * validity period and are not revoked. Immutable.
  */
-final class ClientTrust extends NobodyTrusted {
+final class ClientTrust extends RejectAllTrustManager {
     private final X509ExtendedTrustManager chains;
     private final RevokedCertificates revoked;
     private final byte[] digest;

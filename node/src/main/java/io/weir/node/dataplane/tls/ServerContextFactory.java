@@ -26,7 +26,7 @@ final class ServerContextFactory {
     /** Netty passes the key through an in-memory key store. The default type runs 10,000 key derivation rounds. */
     private static final String QUICK_STORE = "JKS";
 
-    private static final TrustManager REJECT_ALL = new NobodyTrusted();
+    private static final TrustManager REJECT_ALL = new RejectAllTrustManager();
 
     private final TlsEngine engine;
     private final TlsProfile profile;

@@ -10,7 +10,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Rejects all certificates, for listeners that request none. Without it the engine would load the platform's CAs,
  * costing milliseconds and memory.
  */
-class NobodyTrusted extends X509ExtendedTrustManager {
+class RejectAllTrustManager extends X509ExtendedTrustManager {
     private static CertificateException refusal() {
         return new CertificateException("no certificate is trusted");
     }
