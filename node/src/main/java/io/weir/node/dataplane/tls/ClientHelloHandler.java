@@ -59,7 +59,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
     private void choose(ChannelHandlerContext context, ClientHello hello) {
         TlsFront front = connection.front();
         if (hello.protocols().contains(ChallengeCertificates.PROTOCOL)) {
-            ShownCertificate challenge = front.challenge(hello.serverName());
+            ServerCertificate challenge = front.challenge(hello.serverName());
             if (challenge != null) {
                 begin(context, challenge, hello, true);
                 return;
@@ -69,7 +69,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
             reject(context, TlsHandshake.NO_PROTOCOL, TlsAlert.NO_APPLICATION_PROTOCOL.bytes());
             return;
         }
-        ShownCertificate shown = front.choose(hello);
+        ServerCertificate shown = front.choose(hello);
         if (shown == null) {
             reject(context, TlsHandshake.UNKNOWN_NAME, TlsAlert.UNRECOGNIZED_NAME.bytes());
         } else {
@@ -85,7 +85,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         return offered.isEmpty() ? ours.contains("http/1.1") : ours.stream().anyMatch(offered::contains);
     }
 
-    private void begin(ChannelHandlerContext context, ShownCertificate shown, ClientHello hello, boolean challenge) {
+    private void begin(ChannelHandlerContext context, ServerCertificate shown, ClientHello hello, boolean challenge) {
         SslHandler handler = shown.newHandler(context.alloc());
         connection.chosen(handler, shown, hello.serverName(), challenge);
         ByteBuf bytes = held;

@@ -62,7 +62,7 @@ final class ServerContextFactory {
     }
 
     /** Takes about a millisecond; never call on an event loop. */
-    ShownCertificate make(CertificateMaterial material) throws SSLException {
+    ServerCertificate make(CertificateMaterial material) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(material.key(), material.chain())
                 .keyStoreType(QUICK_STORE)
                 .sslProvider(engine.provider())
@@ -83,7 +83,7 @@ final class ServerContextFactory {
                 own.setTicketKeys(new io.netty.handler.ssl.OpenSslSessionTicketKey[0]);
             }
         }
-        return new ShownCertificate(material, context);
+        return new ServerCertificate(material, context);
     }
 
     /** A client with no protocol in common is rejected before it reaches the engine. */

@@ -34,7 +34,7 @@ public final class TlsConnection {
     private final Recorder recorder;
     private final long begunMillis = System.currentTimeMillis();
     private @Nullable SslHandler handler;
-    private @Nullable ShownCertificate shown;
+    private @Nullable ServerCertificate shown;
     private @Nullable ClientTls client;
     private byte[] requestLines = NOTHING;
     private String serverName = "";
@@ -51,7 +51,7 @@ public final class TlsConnection {
     }
 
     /** @param answersChallenge whether this is an ACME challenge, so that no request follows */
-    void chosen(SslHandler newHandler, ShownCertificate certificate, String name, boolean answersChallenge) {
+    void chosen(SslHandler newHandler, ServerCertificate certificate, String name, boolean answersChallenge) {
         handler = newHandler;
         shown = certificate;
         serverName = name;
@@ -114,7 +114,7 @@ public final class TlsConnection {
 
     /** Whether the server certificate covers the host {@code buffer[start, end)}. */
     public boolean covers(byte[] buffer, int start, int end) {
-        ShownCertificate known = shown;
+        ServerCertificate known = shown;
         if (known == null) {
             return false;
         }

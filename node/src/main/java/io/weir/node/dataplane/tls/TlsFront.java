@@ -29,8 +29,8 @@ public final class TlsFront {
     private final String listener;
     private final ListenerTls settings;
     private final TlsPorts ports;
-    private final Map<String, ShownCertificate> shown = new LinkedHashMap<>();
-    private volatile CertificateTable<ShownCertificate> table;
+    private final Map<String, ServerCertificate> shown = new LinkedHashMap<>();
+    private volatile CertificateTable<ServerCertificate> table;
     private volatile @Nullable ClientTrust trust;
     private OpenSslSessionTicketKey[] keys;
 
@@ -75,13 +75,13 @@ public final class TlsFront {
 
     /** Null if the client must be rejected. */
     @Nullable
-    ShownCertificate choose(ClientHello hello) {
+    ServerCertificate choose(ClientHello hello) {
         return table.choose(hello);
     }
 
     /** The {@code acme-tls/1} certificate for {@code host}; null if no challenge is pending. */
     @Nullable
-    ShownCertificate challenge(String host) {
+    ServerCertificate challenge(String host) {
         CertificateMaterial material = ports.certificates().tlsChallenge(host);
         return material == null ? null : ports.challenges().of(material);
     }
@@ -127,12 +127,12 @@ public final class TlsFront {
     /** Returns whether the certificate changed. */
     private synchronized boolean update(String name) throws IOException {
         CertificateMaterial now = ports.certificates().current(name);
-        ShownCertificate before = shown.get(name);
+        ServerCertificate before = shown.get(name);
         if (now == null || before != null && before.material().equals(now)) {
             return false;
         }
         ServerContextFactory contexts = new ServerContextFactory(ports.engine(), settings, sessionIdContext(), trust);
-        ShownCertificate made = contexts.make(now);
+        ServerCertificate made = contexts.make(now);
         made.setTicketKeys(keys);
         shown.put(name, made);
         return true;
@@ -153,16 +153,16 @@ public final class TlsFront {
         shown.values().forEach(one -> one.setTicketKeys(newKeys));
     }
 
-    private synchronized CertificateTable<ShownCertificate> newTable() {
-        List<ShownCertificate> all = new ArrayList<>();
+    private synchronized CertificateTable<ServerCertificate> newTable() {
+        List<ServerCertificate> all = new ArrayList<>();
         for (String name : settings.certificates()) {
-            ShownCertificate one = shown.get(name);
+            ServerCertificate one = shown.get(name);
             if (one != null) {
                 all.add(one);
             }
         }
         String standard = settings.standard().orElse(settings.certificates().get(0));
-        return new CertificateTable<>(all, shown.get(standard), settings.strictSni(), ShownCertificate.DESCRIPTION);
+        return new CertificateTable<>(all, shown.get(standard), settings.strictSni(), ServerCertificate.DESCRIPTION);
     }
 
     boolean uses(String certificate) {

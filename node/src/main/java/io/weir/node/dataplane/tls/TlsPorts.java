@@ -66,14 +66,14 @@ public final class TlsPorts {
         private static final int MAX = 16;
 
         private final ServerContextFactory contexts;
-        private final Map<CertificateMaterial, ShownCertificate> made = new LinkedHashMap<>();
+        private final Map<CertificateMaterial, ServerCertificate> made = new LinkedHashMap<>();
 
         ChallengeCertificates(TlsEngine engine) {
             contexts = ServerContextFactory.challenges(engine, PROTOCOL);
         }
 
-        synchronized @Nullable ShownCertificate of(CertificateMaterial material) {
-            ShownCertificate known = made.get(material);
+        synchronized @Nullable ServerCertificate of(CertificateMaterial material) {
+            ServerCertificate known = made.get(material);
             if (known != null) {
                 return known;
             }
@@ -81,7 +81,7 @@ public final class TlsPorts {
                 if (made.size() >= MAX) {
                     made.clear();
                 }
-                ShownCertificate one = contexts.make(material);
+                ServerCertificate one = contexts.make(material);
                 made.put(material, one);
                 return one;
             } catch (SSLException | IllegalArgumentException e) {

@@ -15,15 +15,15 @@ import io.weir.node.state.Certificates.CertificateMaterial;
 import java.lang.ref.Cleaner;
 
 /** A server certificate and its TLS context. Immutable; native memory is freed on garbage collection. */
-final class ShownCertificate {
-    static final CertificateTable.Description<ShownCertificate> DESCRIPTION = new CertificateTable.Description<>() {
+final class ServerCertificate {
+    static final CertificateTable.Description<ServerCertificate> DESCRIPTION = new CertificateTable.Description<>() {
         @Override
-        public CoveredNames names(ShownCertificate certificate) {
+        public CoveredNames names(ServerCertificate certificate) {
             return certificate.names;
         }
 
         @Override
-        public KeyType key(ShownCertificate certificate) {
+        public KeyType key(ServerCertificate certificate) {
             return certificate.key;
         }
     };
@@ -35,7 +35,7 @@ final class ShownCertificate {
     private final CoveredNames names;
     private final KeyType key;
 
-    ShownCertificate(CertificateMaterial material, SslContext context) {
+    ServerCertificate(CertificateMaterial material, SslContext context) {
         this.material = material;
         this.context = context;
         this.names = new CoveredNames(CertificateNames.of(material.leaf()));
