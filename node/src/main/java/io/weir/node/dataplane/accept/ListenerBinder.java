@@ -20,8 +20,8 @@ import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.ClientHelloHandler;
+import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.dataplane.tls.TlsFront;
 import io.weir.node.state.Recorder;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.policy.api.StagingException;
@@ -47,7 +47,7 @@ final class ListenerBinder {
     }
 
     /** @throws StagingException naming the port that is in use, or what else is wrong */
-    BoundListener bind(Listener listener, @Nullable TlsFront tls) {
+    BoundListener bind(Listener listener, @Nullable ListenerTlsContext tls) {
         return bind(listener, new ListenerState(listener, tls), null);
     }
 
@@ -160,7 +160,7 @@ final class ListenerBinder {
             if (secured != null) {
                 channel.pipeline().addLast(secured.get().newHandler(channel.alloc()));
             }
-            TlsFront front = gate.tls();
+            ListenerTlsContext front = gate.tls();
             TlsConnection tls =
                     front == null ? null : new TlsConnection(front, one.loop().recorder());
             if (tls != null) {

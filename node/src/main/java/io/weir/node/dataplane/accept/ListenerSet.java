@@ -11,7 +11,7 @@ import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.accept.ListenerBinder.BoundListener;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
-import io.weir.node.dataplane.tls.TlsFront;
+import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.TlsFronts;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
@@ -62,7 +62,7 @@ public final class ListenerSet {
     /** @throws io.weir.policy.api.StagingException when a socket cannot be opened or a certificate not be
      *     used; none is left open then */
     public synchronized Staged stage(List<Listener> wanted) {
-        Map<String, @Nullable TlsFront> fronts = new LinkedHashMap<>();
+        Map<String, @Nullable ListenerTlsContext> fronts = new LinkedHashMap<>();
         wanted.forEach(listener -> fronts.put(listener.name(), tls.stage(listener)));
         Map<Key, BoundListener> fresh = new LinkedHashMap<>();
         try {
@@ -89,7 +89,7 @@ public final class ListenerSet {
     }
 
     private synchronized void activate(
-            List<Listener> wanted, Map<Key, BoundListener> fresh, Map<String, @Nullable TlsFront> fronts) {
+            List<Listener> wanted, Map<Key, BoundListener> fresh, Map<String, @Nullable ListenerTlsContext> fronts) {
         tls.activate(fronts.values().stream().filter(Objects::nonNull).toList());
         Map<Key, BoundListener> before = new LinkedHashMap<>(live);
         Map<Key, BoundListener> next = new LinkedHashMap<>();

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTls;
-import io.weir.node.dataplane.tls.TlsFront;
+import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.decide.protect.Pace;
 import io.weir.node.state.RoutePlan;
 import java.net.InetAddress;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ListenerState {
     private final AtomicInteger connections = new AtomicInteger();
     private volatile Settings settings;
-    private volatile @Nullable TlsFront tls;
+    private volatile @Nullable ListenerTlsContext tls;
 
     /**
      * Precomputed settings.
@@ -63,7 +63,7 @@ public final class ListenerState {
     }
 
     /** @param tls null for plaintext */
-    public ListenerState(Listener listener, @Nullable TlsFront tls) {
+    public ListenerState(Listener listener, @Nullable ListenerTlsContext tls) {
         this.settings = Settings.of(listener, null);
         this.tls = tls;
     }
@@ -75,13 +75,13 @@ public final class ListenerState {
     }
 
     /** Applies a new revision. */
-    public void update(Listener listener, @Nullable TlsFront newTls) {
+    public void update(Listener listener, @Nullable ListenerTlsContext newTls) {
         settings = Settings.of(listener, null);
         tls = newTls;
     }
 
     /** The TLS setup for new connections; null for plaintext. */
-    public @Nullable TlsFront tls() {
+    public @Nullable ListenerTlsContext tls() {
         return tls;
     }
 

@@ -57,7 +57,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void choose(ChannelHandlerContext context, ClientHello hello) {
-        TlsFront front = connection.front();
+        ListenerTlsContext front = connection.front();
         if (hello.protocols().contains(ChallengeCertificates.PROTOCOL)) {
             ServerCertificate challenge = front.challenge(hello.serverName());
             if (challenge != null) {

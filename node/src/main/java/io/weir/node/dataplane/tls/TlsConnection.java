@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class TlsConnection {
     private static final byte[] NOTHING = {};
 
-    private final TlsFront front;
+    private final ListenerTlsContext front;
     private final Recorder recorder;
     private final long begunMillis = System.currentTimeMillis();
     private @Nullable SslHandler handler;
@@ -41,12 +41,12 @@ public final class TlsConnection {
     private boolean challenge;
     private boolean ended;
 
-    public TlsConnection(TlsFront front, Recorder recorder) {
+    public TlsConnection(ListenerTlsContext front, Recorder recorder) {
         this.front = front;
         this.recorder = recorder;
     }
 
-    TlsFront front() {
+    ListenerTlsContext front() {
         return front;
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsFronts {
     private final TlsPorts ports;
-    private final List<TlsFront> live = new ArrayList<>();
+    private final List<ListenerTlsContext> live = new ArrayList<>();
     private OpenSslSessionTicketKey[] keys = {};
 
     public TlsFronts(TlsPorts ports) {
@@ -28,9 +28,9 @@ public final class TlsFronts {
      *
      * @throws io.weir.policy.api.StagingException when a certificate or file cannot be used
      */
-    public @Nullable TlsFront stage(Listener listener) {
+    public @Nullable ListenerTlsContext stage(Listener listener) {
         return listener.tls()
-                .map(terms -> new TlsFront(listener, terms, ports, keys()))
+                .map(terms -> new ListenerTlsContext(listener, terms, ports, keys()))
                 .orElse(null);
     }
 
@@ -39,17 +39,17 @@ public final class TlsFronts {
     }
 
     /** Replaces the live set and applies any changes made since staging. */
-    public synchronized void activate(Collection<TlsFront> fronts) {
+    public synchronized void activate(Collection<ListenerTlsContext> fronts) {
         live.clear();
         live.addAll(fronts);
-        for (TlsFront front : live) {
+        for (ListenerTlsContext front : live) {
             front.refresh();
             front.setTicketKeys(keys);
         }
     }
 
     private synchronized void changed(String certificate) {
-        for (TlsFront front : live) {
+        for (ListenerTlsContext front : live) {
             if (front.uses(certificate)) {
                 front.refresh();
             }
@@ -58,7 +58,7 @@ public final class TlsFronts {
 
     /** Reloads changed trust files and CRLs. */
     public synchronized void refresh() {
-        live.forEach(TlsFront::refresh);
+        live.forEach(ListenerTlsContext::refresh);
     }
 
     private synchronized void setTicketKeys(List<TicketKey> newKeys) {

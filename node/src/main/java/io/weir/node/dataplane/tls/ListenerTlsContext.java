@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * The TLS contexts of one listener in one revision. Event loops may call {@link #choose} and the getters. Updates take
  * milliseconds and must run elsewhere.
  */
-public final class TlsFront {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsFront.class);
+public final class ListenerTlsContext {
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerTlsContext.class);
 
     private final String listener;
     private final ListenerTls settings;
@@ -38,7 +38,7 @@ public final class TlsFront {
      * @param keys ticket keys, the issuing one first; if empty, the library generates its own
      * @throws StagingException if a certificate or file is unusable
      */
-    TlsFront(Listener listener, ListenerTls terms, TlsPorts ports, OpenSslSessionTicketKey[] keys) {
+    ListenerTlsContext(Listener listener, ListenerTls terms, TlsPorts ports, OpenSslSessionTicketKey[] keys) {
         this.listener = listener.name();
         this.settings = terms;
         this.ports = ports;
