@@ -13,8 +13,8 @@ import io.weir.node.dataplane.accept.ListenerSet.PeerListener;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
+import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.dataplane.tls.PeerTls;
-import io.weir.node.dataplane.tls.TlsFronts;
 import io.weir.node.dataplane.tls.TlsPorts;
 import io.weir.node.dataplane.upstream.Prober;
 import io.weir.node.dataplane.upstream.UpstreamPools;
@@ -55,7 +55,7 @@ public final class DataPlane implements Observations, Probes {
     private final List<Consumer<EndpointStatus>> ejectionListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger nextProbe = new AtomicInteger();
     private final ListenerSet listeners;
-    private final TlsFronts fronts;
+    private final ListenerTlsManager fronts;
 
     private DataPlane(
             Settings settings, Snapshots snapshots, EndpointPickers pickers, Recorder.Factory recorders, TlsPorts tls) {
@@ -80,7 +80,7 @@ public final class DataPlane implements Observations, Probes {
             loop.start();
             traffic.add(new LoopExchanges(loop, gates, tls.certificates()));
         }
-        fronts = new TlsFronts(tls);
+        fronts = new ListenerTlsManager(tls);
         listeners = new ListenerSet(traffic, settings.portOffset, fronts);
         snapshots.onActivate(next -> traffic.forEach(DataPlane::clearPreparedRoutes));
     }

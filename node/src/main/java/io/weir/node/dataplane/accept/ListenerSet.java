@@ -12,7 +12,7 @@ import io.weir.node.dataplane.accept.ListenerBinder.BoundListener;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.dataplane.exchange.LoopExchanges;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
-import io.weir.node.dataplane.tls.TlsFronts;
+import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.UpstreamPlan;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListenerSet {
     private final ListenerBinder binder;
-    private final TlsFronts tls;
+    private final ListenerTlsManager tls;
     private Map<Key, BoundListener> live = new LinkedHashMap<>();
     private Map<String, InetSocketAddress> listening = Map.of();
     private @Nullable BoundListener peerListener;
@@ -47,7 +47,7 @@ public final class ListenerSet {
     }
 
     /** @param portOffset added to each nonzero listener port */
-    public ListenerSet(List<LoopExchanges> traffic, int portOffset, TlsFronts tls) {
+    public ListenerSet(List<LoopExchanges> traffic, int portOffset, ListenerTlsManager tls) {
         this.binder = new ListenerBinder(traffic, portOffset);
         this.tls = tls;
     }

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * TLS for all listeners, built at staging and refreshed while live. Thread-safe. Calls may take milliseconds; never
  * call on an event loop.
  */
-public final class TlsFronts {
+public final class ListenerTlsManager {
     private final TlsPorts ports;
     private final List<ListenerTlsContext> live = new ArrayList<>();
     private OpenSslSessionTicketKey[] keys = {};
 
-    public TlsFronts(TlsPorts ports) {
+    public ListenerTlsManager(TlsPorts ports) {
         this.ports = ports;
         ports.tickets().onKeys(this::setTicketKeys);
         ports.certificates().onChange(this::changed);
