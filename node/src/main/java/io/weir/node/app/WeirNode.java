@@ -21,7 +21,7 @@ import io.weir.node.control.membership.Membership;
 import io.weir.node.dataplane.DataPlane;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.TlsEngine;
-import io.weir.node.dataplane.tls.TlsPorts;
+import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.EndpointPicker.EndpointPickers;
 import io.weir.node.filter.HostResolver;
@@ -240,7 +240,7 @@ final class WeirNode implements RejoinLoop.Node {
         CertificateWiring keys = CertificateWiring.start(settings, sealing, own.system());
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();
-        TlsPorts tls = new TlsPorts(TlsEngine.best(), certificates, keys.tickets(), secrets);
+        TlsResources tls = new TlsResources(TlsEngine.best(), certificates, keys.tickets(), secrets);
         DataPlane dataPlane = DataPlane.start(
                 new DataPlane.Settings(
                         settings.transport(), Runtime.getRuntime().availableProcessors(), settings.portOffset()),
@@ -265,7 +265,7 @@ final class WeirNode implements RejoinLoop.Node {
             Telemetry telemetry,
             AdminServer admin,
             CertificateWiring keys,
-            TlsPorts tls)
+            TlsResources tls)
             throws IOException {
         NodeCertificates certificates = keys.certificates();
         Secrets secrets = keys.secrets();

@@ -15,7 +15,7 @@ import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.dataplane.tls.PeerTls;
-import io.weir.node.dataplane.tls.TlsPorts;
+import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.dataplane.upstream.Prober;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.filter.EndpointPicker.EndpointPickers;
@@ -49,7 +49,7 @@ public final class DataPlane implements Observations, Probes {
     private static final long CLOSING_NANOS = 500_000_000L;
 
     private final IoTransport transport;
-    private final TlsPorts tls;
+    private final TlsResources tls;
     private final MultiThreadIoEventLoopGroup group;
     private final List<LoopExchanges> traffic = new ArrayList<>();
     private final List<Consumer<EndpointStatus>> ejectionListeners = new CopyOnWriteArrayList<>();
@@ -58,7 +58,11 @@ public final class DataPlane implements Observations, Probes {
     private final ListenerTlsManager fronts;
 
     private DataPlane(
-            Settings settings, Snapshots snapshots, EndpointPickers pickers, Recorder.Factory recorders, TlsPorts tls) {
+            Settings settings,
+            Snapshots snapshots,
+            EndpointPickers pickers,
+            Recorder.Factory recorders,
+            TlsResources tls) {
         this.tls = tls;
         IoTransport.Loops loops = IoTransport.start(
                 settings.transport,
@@ -100,7 +104,11 @@ public final class DataPlane implements Observations, Probes {
 
     /** @throws IllegalStateException if the requested transport is unavailable */
     public static DataPlane start(
-            Settings settings, Snapshots snapshots, EndpointPickers pickers, Recorder.Factory recorders, TlsPorts tls) {
+            Settings settings,
+            Snapshots snapshots,
+            EndpointPickers pickers,
+            Recorder.Factory recorders,
+            TlsResources tls) {
         return new DataPlane(settings, snapshots, pickers, recorders, tls);
     }
 

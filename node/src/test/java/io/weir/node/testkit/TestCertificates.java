@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.node.dataplane.tls.TlsEngine;
-import io.weir.node.dataplane.tls.TlsPorts;
+import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.TicketKeys;
@@ -65,11 +65,11 @@ public final class TestCertificates implements Certificates {
     }
 
     /** With these certificates; files by absolute paths. */
-    public TlsPorts ports() {
+    public TlsResources ports() {
         return ports(TlsEngine.best(), TicketKeys.OWN);
     }
 
-    public TlsPorts ports(TlsEngine engine, TicketKeys tickets) {
-        return new TlsPorts(engine, this, tickets, ref -> Files.readAllBytes(Path.of(ref.name())));
+    public TlsResources ports(TlsEngine engine, TicketKeys tickets) {
+        return new TlsResources(engine, this, tickets, ref -> Files.readAllBytes(Path.of(ref.name())));
     }
 }

@@ -11,7 +11,7 @@ import io.weir.node.dataplane.accept.ListenerSet;
 import io.weir.node.dataplane.tls.BackendTlsCompiler;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.dataplane.tls.TlsEngine;
-import io.weir.node.dataplane.tls.TlsPorts;
+import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.EndpointPicker.EndpointPickers;
 import io.weir.node.filter.HostResolver;
@@ -65,12 +65,12 @@ public final class TestGateway implements AutoCloseable {
     private long revision;
     private @Nullable Filter first;
 
-    private TestGateway(Transport transport, int loops, Limiters limiters, TlsPorts tls) {
+    private TestGateway(Transport transport, int loops, Limiters limiters, TlsResources tls) {
         this(transport, loops, limiters, tls, UnaryOperator.identity());
     }
 
     private TestGateway(
-            Transport transport, int loops, Limiters limiters, TlsPorts tls, UnaryOperator<CompilerPorts> change) {
+            Transport transport, int loops, Limiters limiters, TlsResources tls, UnaryOperator<CompilerPorts> change) {
         backendTls = new BackendTlsCompiler(tls, Runnable::run);
         compiler = new SnapshotCompiler(change.apply(
                 FakePorts.compiler(statuses, limiters, HostResolver.SYSTEM, tls.certificates(), backendTls)));
@@ -188,13 +188,13 @@ public final class TestGateway implements AutoCloseable {
         return start(new TestGateway(transport, loops, limiters, tls(certificates)), document);
     }
 
-    private static TlsPorts tls(Certificates certificates) {
-        return new TlsPorts(
+    private static TlsResources tls(Certificates certificates) {
+        return new TlsResources(
                 TlsEngine.best(), certificates, TicketKeys.OWN, new LocalSecrets(Path.of(""), System.getenv()));
     }
 
     /** With certificates for its listeners. */
-    public static TestGateway start(TlsPorts tls, String document) {
+    public static TestGateway start(TlsResources tls, String document) {
         return start(new TestGateway(Transport.AUTO, 2, FakePorts.NO_LIMITS, tls), document);
     }
 

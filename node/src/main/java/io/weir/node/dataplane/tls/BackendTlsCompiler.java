@@ -39,11 +39,11 @@ import org.slf4j.LoggerFactory;
 public final class BackendTlsCompiler implements BackendTls.Compiler {
     private static final Logger LOG = LoggerFactory.getLogger(BackendTlsCompiler.class);
 
-    private final TlsPorts ports;
+    private final TlsResources ports;
     private final Map<String, WeakReference<UpstreamTlsContext>> byUpstream = new HashMap<>();
 
     /** @param blocking reloads changed certificates */
-    public BackendTlsCompiler(TlsPorts ports, Executor blocking) {
+    public BackendTlsCompiler(TlsResources ports, Executor blocking) {
         this.ports = ports;
         ports.certificates().onChange(name -> blocking.execute(this::refresh));
     }
@@ -109,14 +109,14 @@ public final class BackendTlsCompiler implements BackendTls.Compiler {
     private static final class UpstreamTlsContext {
         private final UpstreamTls settings;
         private final UpstreamProtocol protocol;
-        private final TlsPorts ports;
+        private final TlsResources ports;
         private final Map<String, Integer> endpoints = new HashMap<>();
         private byte[] trustRead = new byte[0];
         private @Nullable CertificateMaterial shown;
         private volatile @Nullable SslContext context;
 
         /** Unusable until the first {@link #refresh}. */
-        UpstreamTlsContext(UpstreamTls settings, UpstreamProtocol protocol, TlsPorts ports) {
+        UpstreamTlsContext(UpstreamTls settings, UpstreamProtocol protocol, TlsResources ports) {
             this.settings = settings;
             this.protocol = protocol;
             this.ports = ports;

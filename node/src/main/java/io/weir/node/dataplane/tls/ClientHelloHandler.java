@@ -8,7 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.weir.node.dataplane.loop.DirectBuffers;
-import io.weir.node.dataplane.tls.TlsPorts.ChallengeCertificates;
+import io.weir.node.dataplane.tls.TlsResources.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.decide.tls.HelloReader;
 import io.weir.node.decide.tls.HelloReader.HelloParseResult;

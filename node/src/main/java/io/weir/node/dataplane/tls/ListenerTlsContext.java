@@ -28,7 +28,7 @@ public final class ListenerTlsContext {
 
     private final String listener;
     private final ListenerTls settings;
-    private final TlsPorts ports;
+    private final TlsResources ports;
     private final Map<String, ServerCertificate> shown = new LinkedHashMap<>();
     private volatile CertificateTable<ServerCertificate> table;
     private volatile @Nullable ClientTrust trust;
@@ -38,7 +38,7 @@ public final class ListenerTlsContext {
      * @param keys ticket keys, the issuing one first; if empty, the library generates its own
      * @throws StagingException if a certificate or file is unusable
      */
-    ListenerTlsContext(Listener listener, ListenerTls terms, TlsPorts ports, OpenSslSessionTicketKey[] keys) {
+    ListenerTlsContext(Listener listener, ListenerTls terms, TlsResources ports, OpenSslSessionTicketKey[] keys) {
         this.listener = listener.name();
         this.settings = terms;
         this.ports = ports;

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * call on an event loop.
  */
 public final class ListenerTlsManager {
-    private final TlsPorts ports;
+    private final TlsResources ports;
     private final List<ListenerTlsContext> live = new ArrayList<>();
     private OpenSslSessionTicketKey[] keys = {};
 
-    public ListenerTlsManager(TlsPorts ports) {
+    public ListenerTlsManager(TlsResources ports) {
         this.ports = ports;
         ports.tickets().onKeys(this::setTicketKeys);
         ports.certificates().onChange(this::changed);

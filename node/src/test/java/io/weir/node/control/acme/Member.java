@@ -10,7 +10,7 @@ import io.weir.node.control.secret.ClusterVault;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.dataplane.tls.TlsEngine;
-import io.weir.node.dataplane.tls.TlsPorts;
+import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.TicketKeys;
@@ -57,8 +57,8 @@ record Member(
         live.set(ConfigReader.read(document, "test.yaml").orThrow());
     }
 
-    TlsPorts tls() {
-        return new TlsPorts(TlsEngine.best(), certificates, TicketKeys.OWN, secrets);
+    TlsResources tls() {
+        return new TlsResources(TlsEngine.best(), certificates, TicketKeys.OWN, secrets);
     }
 
     CertificateMaterial awaitCertificate(String name) {

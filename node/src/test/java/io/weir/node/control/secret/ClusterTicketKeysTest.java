@@ -3,7 +3,7 @@ package io.weir.node.control.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.dataplane.tls.TlsEngine;
-import io.weir.node.dataplane.tls.TlsPorts;
+import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.state.TicketKeys.TicketKey;
@@ -131,9 +131,9 @@ final class ClusterTicketKeysTest {
             Listening a = start(cluster.system(0), Sealing.IMPOSSIBLE);
             Listening b = start(cluster.system(1), Sealing.IMPOSSIBLE);
             awaitSame(1, List.of(a, b));
-            TlsPorts portsA = certificates.ports(TlsEngine.BORINGSSL, a.keys);
-            TlsPorts portsB = certificates.ports(TlsEngine.BORINGSSL, b.keys);
-            TlsPorts alone = certificates.ports(TlsEngine.BORINGSSL, TicketKeys.OWN);
+            TlsResources portsA = certificates.ports(TlsEngine.BORINGSSL, a.keys);
+            TlsResources portsB = certificates.ports(TlsEngine.BORINGSSL, b.keys);
+            TlsResources alone = certificates.ports(TlsEngine.BORINGSSL, TicketKeys.OWN);
             try (TestGateway first = TestGateway.start(portsA, document);
                     TestGateway second = TestGateway.start(portsB, document);
                     TestGateway stranger = TestGateway.start(alone, document)) {

@@ -13,11 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The dependencies of data plane TLS. Thread-safe. */
-public final class TlsPorts {
+public final class TlsResources {
     /** For configurations without TLS. */
-    public static final TlsPorts NONE = new TlsPorts(TlsEngine.best(), Certificates.NONE, TicketKeys.OWN, ref -> {
-        throw new IOException("no files here");
-    });
+    public static final TlsResources NONE =
+            new TlsResources(TlsEngine.best(), Certificates.NONE, TicketKeys.OWN, ref -> {
+                throw new IOException("no files here");
+            });
 
     private final TlsEngine engine;
     private final Certificates certificates;
@@ -26,7 +27,7 @@ public final class TlsPorts {
     private final ChallengeCertificates challenges;
 
     /** @param secrets reads trust stores and CRLs */
-    public TlsPorts(TlsEngine engine, Certificates certificates, TicketKeys tickets, Secrets secrets) {
+    public TlsResources(TlsEngine engine, Certificates certificates, TicketKeys tickets, Secrets secrets) {
         this.engine = engine;
         this.certificates = certificates;
         this.tickets = tickets;
