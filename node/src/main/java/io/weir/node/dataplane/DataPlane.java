@@ -70,7 +70,7 @@ public final class DataPlane implements Observations, Probes {
                         settings.loops, new DefaultThreadFactory("weir-loop"), wanted.handlers()));
         transport = loops.transport();
         group = loops.group();
-        UpstreamPools.Gates gates = new UpstreamPools.Gates();
+        UpstreamPools.ConnectionLimits gates = new UpstreamPools.ConnectionLimits();
         for (EventExecutor executor : group) {
             int index = traffic.size();
             LoopContext loop = new LoopContext(

@@ -9,7 +9,7 @@ import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.Failure;
-import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.decide.route.Relocation;
 import io.weir.node.state.EndpointPlan;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The upstream half of an exchange: attempts endpoints and streams the request and response. Reused; confined to its loop. */
-final class Forwarder implements ConnectionTaker, AnswerSink {
+final class Forwarder implements ConnectionRequester, AnswerSink {
     private static final long MAX_TRANSLATING_NANOS = 5_000_000_000L;
 
     /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
@@ -127,14 +127,14 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
         exchange.enter(Phase.FORWARD);
         exchange.record.upstreamStartNanos = System.nanoTime();
         taken.begin(sink(taken), exchange.changes.retriedMethod() == Method.HEAD && !exchange.call.needsTrailers());
-        if (exchange.webSocket && !taken.asksForTunnel(exchange.request)) {
+        if (exchange.webSocket && !taken.requestTunnel(exchange.request)) {
             connection = null;
             giveUp(DataPlaneProblems.NO_WEBSOCKET);
             return;
         }
         upload.begin(taken);
         RequestHeadWriter.write(loop.headBytes(), exchange, upload.isChunked(), taken.framesBodies());
-        attempts.sent(taken.isUsed());
+        attempts.sent(taken.isReused());
         taken.sendHead(loop.headBytes(), upload.isEmpty());
         upload.start();
     }
@@ -249,7 +249,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
     }
 
     @Override
-    public boolean takesTunnel(ParsedResponse head) {
+    public boolean acceptsTunnel(ParsedResponse head) {
         return exchange.webSocket && WebSocketHandshake.isAccepted(exchange.request, head);
     }
 
@@ -544,7 +544,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
             giveUp(DataPlaneProblems.OVERLOADED);
         } else if (taken == null) {
             // A timeout in the pool queue is no evidence about endpoint health.
-            boolean queued = traffic.pools().forget(endpoint(), this, ticket);
+            boolean queued = traffic.pools().cancel(endpoint(), this, ticket);
             ticket++;
             fail(queued ? Failure.OVERLOADED : Failure.CONNECT_TIMEOUT);
         } else if (!exchange.bodyReader().ended() && taken.isWritable()) {
@@ -574,7 +574,7 @@ final class Forwarder implements ConnectionTaker, AnswerSink {
         closeTunnel();
         abandonConnection();
         if (busy) {
-            traffic.pools().forget(endpoint(), this, ticket);
+            traffic.pools().cancel(endpoint(), this, ticket);
             releaseEndpoint();
         }
         ticket++;

@@ -44,7 +44,7 @@ public final class LoopExchanges {
     private boolean draining;
 
     /** @param certificates supplies pending ACME challenges */
-    public LoopExchanges(LoopContext loop, UpstreamPools.Gates gates, Certificates certificates) {
+    public LoopExchanges(LoopContext loop, UpstreamPools.ConnectionLimits gates, Certificates certificates) {
         this.loop = loop;
         this.challenges = new AcmeChallengeResponder(certificates);
         this.pools = new UpstreamPools(loop, gates);

@@ -5,7 +5,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.Failure;
-import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.PeerPlan;
 import io.weir.policy.api.PeerBook.PeerReplyListener;
@@ -13,7 +13,7 @@ import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** One request to another node's cache, independent of any client. Confined to its loop. */
-final class PeerCacheCall extends TimerEntry implements ConnectionTaker, AnswerSink {
+final class PeerCacheCall extends TimerEntry implements ConnectionRequester, AnswerSink {
     private static final long SILENCE_NANOS = 1_000_000_000L;
 
     private final LoopExchanges traffic;
@@ -49,7 +49,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionTaker, AnswerS
             return;
         }
         if (stream == null) {
-            traffic.pools().forget(peer.endpoint(), this, 0);
+            traffic.pools().cancel(peer.endpoint(), this, 0);
             notAsked();
         } else {
             abort();
@@ -115,7 +115,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionTaker, AnswerS
     }
 
     @Override
-    public boolean takesTunnel(ParsedResponse head) {
+    public boolean acceptsTunnel(ParsedResponse head) {
         return false;
     }
 

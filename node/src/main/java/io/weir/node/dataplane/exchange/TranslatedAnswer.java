@@ -52,8 +52,8 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
 
     /** A tunnel is not translated. */
     @Override
-    public boolean takesTunnel(ParsedResponse answer) {
-        untouched = to.takesTunnel(answer);
+    public boolean acceptsTunnel(ParsedResponse answer) {
+        untouched = to.acceptsTunnel(answer);
         return untouched;
     }
 

@@ -41,7 +41,7 @@ final class AnswerIn {
     }
 
     /** Detaches the sink. */
-    void leave() {
+    void detach() {
         sink = null;
     }
 
@@ -134,7 +134,7 @@ final class AnswerIn {
     }
 
     private boolean becomesTunnel(AnswerSink whose) {
-        tunnel = scratch.head.status() == 101 && whose.takesTunnel(scratch.head);
+        tunnel = scratch.head.status() == 101 && whose.acceptsTunnel(scratch.head);
         return tunnel;
     }
 
@@ -192,7 +192,7 @@ final class AnswerIn {
         }
         if (body.ended()) {
             sink = null;
-            connection.answered(keeps && !in.isReadable()); // trailing bytes prevent reuse
+            connection.responseCompleted(keeps && !in.isReadable()); // trailing bytes prevent reuse
         }
         return true;
     }

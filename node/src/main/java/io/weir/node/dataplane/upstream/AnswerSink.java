@@ -16,7 +16,7 @@ public interface AnswerSink {
      *
      * @param head valid only during the call
      */
-    boolean takesTunnel(ParsedResponse head);
+    boolean acceptsTunnel(ParsedResponse head);
 
     /**
      * Receives the head and the first body bytes, {@code in[start, start + length)}.

@@ -58,16 +58,16 @@ final class ConnectionGate {
         waiting.decrementAndGet();
     }
 
-    boolean someWait() {
+    boolean hasWaiters() {
         return waiting.get() > 0;
     }
 
     /** Whether a waiting loop has no connection at all. */
-    boolean someStarve() {
+    boolean hasStarvedLoop() {
         return starving.get() > 0;
     }
 
-    void starves(boolean begins) {
+    void setStarved(boolean begins) {
         starving.addAndGet(begins ? 1 : -1);
     }
 }

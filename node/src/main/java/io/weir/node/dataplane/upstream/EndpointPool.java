@@ -6,10 +6,10 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
-import io.weir.node.dataplane.upstream.UpstreamConnection.Opening;
-import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
-import io.weir.node.dataplane.upstream.UpstreamPools.EndpointTerms;
-import io.weir.node.dataplane.upstream.WaitingLine.Wait;
+import io.weir.node.dataplane.upstream.UpstreamConnection.Http1Connector;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
+import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
+import io.weir.node.dataplane.upstream.WaitingLine.PendingAcquire;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import java.util.ArrayDeque;
@@ -28,7 +28,7 @@ final class EndpointPool {
     private final SharedConnections shared = new SharedConnections();
     private final WaitingLine waiting;
     private final Handshakes handshakes;
-    private @Nullable EndpointTerms terms;
+    private @Nullable EndpointSettings settings;
     private @Nullable SslContext madeWith;
     private boolean sharing;
     private int open;
@@ -45,11 +45,11 @@ final class EndpointPool {
 
     /** Hands a connection to {@code taker}, now or later. */
     @SuppressWarnings("ReferenceEquality") // one object for each upstream of a revision
-    void acquire(UpstreamPlan upstream, EndpointPlan target, ConnectionTaker taker, long ticket) {
-        if (terms == null || terms.upstream() != upstream) {
-            follow(EndpointTerms.of(upstream, target));
+    void acquire(UpstreamPlan upstream, EndpointPlan target, ConnectionRequester taker, long ticket) {
+        if (settings == null || settings.upstream() != upstream) {
+            update(EndpointSettings.of(upstream, target));
         }
-        followTls();
+        updateTls();
         UpstreamConnection connection = idle.take();
         SharedConnection roomy = connection == null ? shared.withRoom() : null;
         if (connection != null) {
@@ -57,23 +57,23 @@ final class EndpointPool {
         } else if (roomy != null) {
             taker.onConnection(roomy.take());
         } else {
-            request(new Wait(taker, ticket));
+            request(new PendingAcquire(taker, ticket));
         }
     }
 
     /** Called when no connection is immediately available. */
-    private void request(Wait wait) {
+    private void request(PendingAcquire wait) {
         if (sharing && shared.willHaveRoom()) {
             shared.await(wait);
-        } else if (!shared.isShut() && gate.tryOpen(terms().mostConnections())) {
+        } else if (!shared.allowsNoStreams() && gate.tryOpen(settings().mostConnections())) {
             connect(wait);
-        } else if (!waiting.join(wait, terms().mostWaiting(), open == 0)) {
+        } else if (!waiting.join(wait, settings().mostWaiting(), open == 0)) {
             wait.fail(Failure.OVERLOADED);
         }
     }
 
-    private void requestAgain(List<Wait> waits) {
-        for (Wait wait : waits) {
+    private void requestAgain(List<PendingAcquire> waits) {
+        for (PendingAcquire wait : waits) {
             SharedConnection roomy = shared.withRoom();
             if (!wait.isWanted()) {
                 continue;
@@ -87,9 +87,9 @@ final class EndpointPool {
     }
 
     /** Applies a new revision, which may also change the endpoint's address. */
-    private void follow(EndpointTerms now) {
-        EndpointTerms before = terms;
-        terms = now;
+    private void update(EndpointSettings now) {
+        EndpointSettings before = settings;
+        settings = now;
         if (before == null || !now.isReachedAs(before)) {
             sharing = now.protocol() != UpstreamProtocol.HTTP_1_1;
             replaceAll();
@@ -98,8 +98,8 @@ final class EndpointPool {
 
     /** Connections made with an old trust store or client certificate are not reused. */
     @SuppressWarnings("ReferenceEquality") // a new instance means new TLS settings
-    private void followTls() {
-        EndpointTls tls = terms().tls();
+    private void updateTls() {
+        EndpointTls tls = settings().tls();
         SslContext now = tls == null ? null : tls.current();
         if (now != madeWith) {
             madeWith = now;
@@ -117,9 +117,9 @@ final class EndpointPool {
         shared.closeIdle();
     }
 
-    private void connect(Wait wait) {
-        waiting.isServed();
-        EndpointTerms now = terms();
+    private void connect(PendingAcquire wait) {
+        waiting.markServed();
+        EndpointSettings now = settings();
         EndpointTls secured = now.tls();
         SslContext context = madeWith;
         if (now.address().isUnresolved()) {
@@ -137,11 +137,11 @@ final class EndpointPool {
         } else {
             begun();
             UpstreamConnection connection = new UpstreamConnection(this, scratch, secured, context);
-            Opening.begin(this, loop, now, connection, wait);
+            Http1Connector.begin(this, loop, now, connection, wait);
         }
     }
 
-    void opened(UpstreamConnection connection, Wait wait) {
+    void opened(UpstreamConnection connection, PendingAcquire wait) {
         if (wait.isWanted()) {
             wait.taker().onConnection(connection);
         } else {
@@ -149,19 +149,19 @@ final class EndpointPool {
         }
     }
 
-    void secured(UpstreamConnection connection, boolean resumed, Wait wait) {
+    void secured(UpstreamConnection connection, boolean resumed, PendingAcquire wait) {
         secured(resumed);
         opened(connection, wait);
     }
 
     void secured(boolean resumed) {
-        handshakes.succeeded(terms().endpoint(), resumed);
+        handshakes.succeeded(settings().endpoint(), resumed);
     }
 
     /** The endpoint has chosen HTTP/1.1. */
     void opened(UpstreamConnection connection) {
         sharing = false;
-        List<Wait> waits = shared.openingEnded();
+        List<PendingAcquire> waits = shared.openingEnded();
         int first = 0;
         while (first < waits.size() && !waits.get(first).isWanted()) {
             first++;
@@ -176,10 +176,10 @@ final class EndpointPool {
 
     void opened(SharedConnection connection) {
         sharing = true;
-        List<Wait> waits = shared.openingEnded();
+        List<PendingAcquire> waits = shared.openingEnded();
         shared.add(connection);
         requestAgain(waits);
-        roomAgain(connection);
+        onCapacity(connection);
         if (waiting.othersStarve()) {
             connection.retire(); // once the streams just assigned have finished
         }
@@ -192,11 +192,11 @@ final class EndpointPool {
     }
 
     void tlsFailed(Throwable cause) {
-        handshakes.failed(terms().endpoint(), TlsFailure.reason(cause));
+        handshakes.failed(settings().endpoint(), TlsFailure.reason(cause));
     }
 
-    private EndpointTerms terms() {
-        EndpointTerms known = terms;
+    private EndpointSettings settings() {
+        EndpointSettings known = settings;
         if (known == null) {
             throw new IllegalStateException("no connection has been requested yet");
         }
@@ -206,15 +206,15 @@ final class EndpointPool {
     /** Returns a reusable connection to the pool. */
     @SuppressWarnings("ReferenceEquality") // as in followTls
     void release(UpstreamConnection connection) {
-        followTls();
-        if (connection.madeWith() != madeWith) {
+        updateTls();
+        if (connection.sslContext() != madeWith) {
             connection.close();
             return;
         }
-        Wait next = waiting.next();
+        PendingAcquire next = waiting.next();
         if (next != null) {
             next.taker().onConnection(connection);
-        } else if (gate.someWait()) {
+        } else if (gate.hasWaiters()) {
             connection.close(); // another loop is waiting for a slot
         } else {
             idle.add(connection, idleNanos());
@@ -222,9 +222,9 @@ final class EndpointPool {
     }
 
     /** Called when the connection has stream capacity again or becomes idle. */
-    void roomAgain(SharedConnection connection) {
+    void onCapacity(SharedConnection connection) {
         while (connection.hasRoom()) {
-            Wait next = waiting.next();
+            PendingAcquire next = waiting.next();
             if (next == null) {
                 break;
             }
@@ -243,7 +243,7 @@ final class EndpointPool {
     void closed(SharedConnection connection, @Nullable Throwable refusal) {
         shared.remove(connection);
         if (connection.isBroken() && refusal != null) {
-            handshakes.broken(terms().endpoint(), TlsFailure.brief(refusal));
+            handshakes.broken(settings().endpoint(), TlsFailure.brief(refusal));
         }
         if (connection.isSettled()) {
             gone();
@@ -257,18 +257,18 @@ final class EndpointPool {
 
     private void begun() {
         open++;
-        loop.recorder().upstreamConnection(terms().endpoint(), true);
+        loop.recorder().upstreamConnection(settings().endpoint(), true);
     }
 
     private void gone() {
         open--;
-        loop.recorder().upstreamConnection(terms().endpoint(), false);
+        loop.recorder().upstreamConnection(settings().endpoint(), false);
         waiting.lost(open == 0);
         gate.closed();
     }
 
     long idleNanos() {
-        return terms().idleNanos();
+        return settings().idleNanos();
     }
 
     /** Limits the time a closing connection may take to flush. */
@@ -291,8 +291,8 @@ final class EndpointPool {
     }
 
     /** Cancels the request of {@code taker}. Returns whether it was queued behind the connection limit. */
-    boolean forget(ConnectionTaker taker, long ticket) {
-        Wait wait = new Wait(taker, ticket);
+    boolean cancel(ConnectionRequester taker, long ticket) {
+        PendingAcquire wait = new PendingAcquire(taker, ticket);
         boolean waited = waiting.forget(wait);
         if (!waited) {
             shared.forget(wait);
@@ -308,7 +308,7 @@ final class EndpointPool {
     /** Gives up an idle connection in favour of a waiter on any loop. Any thread. */
     void makeRoomSoon() {
         loop.events().execute(() -> {
-            boolean closed = gate.someWait() && idle.closeOldest();
+            boolean closed = gate.hasWaiters() && idle.closeOldest();
             if (!closed && waiting.othersStarve()) {
                 shared.retireOldest();
             }
@@ -317,8 +317,10 @@ final class EndpointPool {
     }
 
     private void serve() {
-        while (!waiting.isEmpty() && !shared.isShut() && gate.tryOpen(terms().mostConnections())) {
-            Wait next = waiting.next();
+        while (!waiting.isEmpty()
+                && !shared.allowsNoStreams()
+                && gate.tryOpen(settings().mostConnections())) {
+            PendingAcquire next = waiting.next();
             if (next == null) {
                 gate.closed();
             } else {

@@ -65,13 +65,13 @@ final class FrameBudget {
     }
 
     /** Charges all frames from an endpoint to its {@link FrameBudget}, including those later ignored. */
-    static final class CountedFrames implements Http2FrameReader {
+    static final class BudgetedFrameReader implements Http2FrameReader {
         private final Http2FrameReader reader;
         private final FrameBudget budget;
         private @Nullable Counting counting;
         private @Nullable Http2FrameListener counted;
 
-        CountedFrames(Http2FrameReader reader, FrameBudget budget) {
+        BudgetedFrameReader(Http2FrameReader reader, FrameBudget budget) {
             this.reader = reader;
             this.budget = budget;
         }

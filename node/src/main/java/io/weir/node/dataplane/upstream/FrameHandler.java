@@ -52,7 +52,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         this.budget = wire.budget();
         this.key = connection().newKey();
         gracefulShutdownTimeoutMillis(GOODBYE_MILLIS);
-        decoder().frameListener(new AnswerFrames(owner, this, scratch));
+        decoder().frameListener(new ResponseFrameListener(owner, this, scratch));
         connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
@@ -135,7 +135,7 @@ final class FrameHandler extends Http2ConnectionHandler {
     }
 
     /** Returns consumed response bytes to the receive window. */
-    void giveBack(Http2Stream stream, int bytes) {
+    void consumeBytes(Http2Stream stream, int bytes) {
         try {
             if (decoder().flowController().consumeBytes(stream, bytes)) {
                 flushSoon();
@@ -167,7 +167,7 @@ final class FrameHandler extends Http2ConnectionHandler {
     }
 
     /** Sends GOAWAY and closes. */
-    void leave() {
+    void closeGracefully() {
         ChannelHandlerContext to = context();
         goAway(to, 0, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, to.newPromise());
         flush(to);
@@ -198,7 +198,7 @@ final class FrameHandler extends Http2ConnectionHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        owner.heard();
+        owner.onReceived();
         super.channelRead(context, message);
     }
 
@@ -286,7 +286,7 @@ final class FrameHandler extends Http2ConnectionHandler {
     }
 
     /** Dispatches the frames of a {@link SharedConnection} to their exchanges. */
-    private static final class AnswerFrames extends Http2FrameAdapter {
+    private static final class ResponseFrameListener extends Http2FrameAdapter {
         /** RFC 8441 §3. */
         private static final char ENABLE_CONNECT_PROTOCOL = 8;
 
@@ -294,7 +294,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         private final FrameHandler frames;
         private final HeadScratch scratch;
 
-        AnswerFrames(SharedConnection connection, FrameHandler frames, HeadScratch scratch) {
+        ResponseFrameListener(SharedConnection connection, FrameHandler frames, HeadScratch scratch) {
             this.connection = connection;
             this.frames = frames;
             this.scratch = scratch;
@@ -310,7 +310,7 @@ final class FrameHandler extends Http2ConnectionHandler {
                 boolean exclusive,
                 int padding,
                 boolean ended) {
-            connection.heardNews();
+            connection.onActivity();
             @Nullable SharedStream exchange = frames.exchange(id);
             if (exchange != null) {
                 exchange.onFields(scratch, ended);
@@ -319,7 +319,7 @@ final class FrameHandler extends Http2ConnectionHandler {
 
         @Override
         public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean ended) {
-            connection.heardNews();
+            connection.onActivity();
             @Nullable SharedStream exchange = frames.exchange(id);
             return exchange == null ? data.readableBytes() + padding : exchange.onData(data, padding, ended);
         }

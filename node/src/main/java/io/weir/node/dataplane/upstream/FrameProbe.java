@@ -26,17 +26,17 @@ final class FrameProbe extends Http2FrameAdapter {
     private final Health.Probe probe;
     private final String host;
     private final boolean secure;
-    private final Verdict then;
+    private final ResultListener then;
     private final GrpcFrames frames = new GrpcFrames(MAX_MESSAGE_LENGTH);
     private boolean serving;
     private boolean headRead;
 
     /** Receives the result, possibly more than once. */
-    interface Verdict {
-        void is(boolean healthy, String reason);
+    interface ResultListener {
+        void onResult(boolean healthy, String reason);
     }
 
-    private FrameProbe(Health.Probe probe, String host, boolean secure, Verdict then) {
+    private FrameProbe(Health.Probe probe, String host, boolean secure, ResultListener then) {
         this.probe = probe;
         this.host = host;
         this.secure = secure;
@@ -44,8 +44,8 @@ final class FrameProbe extends Http2FrameAdapter {
     }
 
     /** A handler that sends the probe and reads the response once added to a connected pipeline. */
-    static Http2ConnectionHandler handler(Health.Probe probe, String endpoint, boolean secure, Verdict then) {
-        return new Asking(new FrameProbe(probe, host(probe).orElse(endpoint), secure, then)).build();
+    static Http2ConnectionHandler handler(Health.Probe probe, String endpoint, boolean secure, ResultListener then) {
+        return new HandlerBuilder(new FrameProbe(probe, host(probe).orElse(endpoint), secure, then)).build();
     }
 
     private static Optional<String> host(Health.Probe probe) {
@@ -54,10 +54,11 @@ final class FrameProbe extends Http2FrameAdapter {
                 : probe instanceof Health.Probe.Http http ? http.host() : Optional.empty();
     }
 
-    private static final class Asking extends AbstractHttp2ConnectionHandlerBuilder<Http2ConnectionHandler, Asking> {
+    private static final class HandlerBuilder
+            extends AbstractHttp2ConnectionHandlerBuilder<Http2ConnectionHandler, HandlerBuilder> {
         private final FrameProbe probe;
 
-        Asking(FrameProbe probe) {
+        HandlerBuilder(FrameProbe probe) {
             this.probe = probe;
             server(false);
             frameListener(probe);
@@ -91,7 +92,7 @@ final class FrameProbe extends Http2FrameAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof Http2ConnectionPrefaceAndSettingsFrameWrittenEvent) {
-                probe.ask(context, this);
+                probe.sendRequest(context, this);
             }
         }
 
@@ -101,18 +102,18 @@ final class FrameProbe extends Http2FrameAdapter {
                 boolean outbound,
                 Throwable cause,
                 Http2Exception.StreamException error) {
-            probe.then.is(false, "the response is not HTTP/2");
+            probe.then.onResult(false, "the response is not HTTP/2");
         }
 
         @Override
         protected void onConnectionError(
                 ChannelHandlerContext context, boolean outbound, Throwable cause, @Nullable Http2Exception error) {
-            probe.then.is(false, "the response is not HTTP/2");
+            probe.then.onResult(false, "the response is not HTTP/2");
         }
     }
 
     /** Sends the request after the preface. */
-    private void ask(ChannelHandlerContext context, Http2ConnectionHandler handler) {
+    private void sendRequest(ChannelHandlerContext context, Http2ConnectionHandler handler) {
         Http2Headers fields = new DefaultHttp2Headers(false)
                 .scheme(secure ? "https" : "http")
                 .authority(host)
@@ -162,20 +163,20 @@ final class FrameProbe extends Http2FrameAdapter {
     private void judge(int status) {
         if (probe instanceof Health.Probe.Http http) {
             boolean healthy = status >= http.statusFrom() && status <= http.statusTo();
-            then.is(healthy, healthy ? "" : "status " + status);
+            then.onResult(healthy, healthy ? "" : "status " + status);
         } else if (status != 200) {
-            then.is(false, "status " + status);
+            then.onResult(false, "status " + status);
         }
     }
 
     private void judgeCall(@Nullable CharSequence code) {
         if (code == null) {
-            then.is(false, "the response has no gRPC status");
+            then.onResult(false, "the response has no gRPC status");
         } else if (!"0".contentEquals(code)) {
             boolean number = code.length() <= 2 && code.chars().allMatch(c -> c >= '0' && c <= '9');
-            then.is(false, number ? "gRPC status " + code : "the gRPC status is invalid");
+            then.onResult(false, number ? "gRPC status " + code : "the gRPC status is invalid");
         } else {
-            then.is(serving, serving ? "" : "it is not serving");
+            then.onResult(serving, serving ? "" : "it is not serving");
         }
     }
 
@@ -190,10 +191,10 @@ final class FrameProbe extends Http2FrameAdapter {
             if (found == GrpcFrames.Found.MESSAGE) {
                 serving = frames.flags() == 0 && GrpcHealth.isServing(frames.message());
             } else if (found != GrpcFrames.Found.NOTHING) {
-                then.is(false, "the response is not gRPC");
+                then.onResult(false, "the response is not gRPC");
             }
             if (ended) {
-                then.is(false, "the response has no gRPC status");
+                then.onResult(false, "the response has no gRPC status");
             }
         }
         return all;
@@ -201,13 +202,13 @@ final class FrameProbe extends Http2FrameAdapter {
 
     @Override
     public void onRstStreamRead(ChannelHandlerContext context, int id, long error) {
-        then.is(false, "the exchange was reset");
+        then.onResult(false, "the exchange was reset");
     }
 
     @Override
     public void onGoAwayRead(ChannelHandlerContext context, int last, long error, ByteBuf debug) {
         if (last < STREAM) {
-            then.is(false, "the exchange was refused");
+            then.onResult(false, "the exchange was refused");
         }
     }
 }

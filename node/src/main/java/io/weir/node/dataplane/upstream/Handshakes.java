@@ -16,8 +16,8 @@ public final class Handshakes {
     private static final long QUIET_NANOS = 10_000_000_000L;
 
     private final Recorder recorder;
-    private @Nullable String said;
-    private long saidAt;
+    private @Nullable String lastReason;
+    private long loggedAt;
 
     public Handshakes(Recorder recorder) {
         this.recorder = recorder;
@@ -29,19 +29,19 @@ public final class Handshakes {
 
     public void failed(EndpointPlan endpoint, String reason) {
         recorder.backendHandshake(endpoint, TlsHandshake.FAILED);
-        say(endpoint, "TLS", reason);
+        log(endpoint, "TLS", reason);
     }
 
     /** The endpoint does not support HTTP/2 or violates it. */
     void broken(EndpointPlan endpoint, String reason) {
-        say(endpoint, "HTTP/2", reason);
+        log(endpoint, "HTTP/2", reason);
     }
 
-    private void say(EndpointPlan endpoint, String what, String reason) {
+    private void log(EndpointPlan endpoint, String what, String reason) {
         long now = System.nanoTime();
-        if (!reason.equals(said) || now - saidAt >= QUIET_NANOS) {
-            said = reason;
-            saidAt = now;
+        if (!reason.equals(lastReason) || now - loggedAt >= QUIET_NANOS) {
+            lastReason = reason;
+            loggedAt = now;
             LOG.warn("upstream {}: {} to {} fails: {}", endpoint.upstream(), what, endpoint.id(), reason);
         }
     }

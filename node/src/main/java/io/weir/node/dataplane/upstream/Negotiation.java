@@ -15,7 +15,7 @@ import io.weir.node.dataplane.loop.IoTransport;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
-import io.weir.node.dataplane.upstream.UpstreamPools.EndpointTerms;
+import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
 import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +28,14 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     private final EndpointPool pool;
     private final LoopContext loop;
     private final HeadScratch scratch;
-    private final EndpointTerms terms;
+    private final EndpointSettings terms;
     private final @Nullable SslContext context;
     private final long begunMillis = System.currentTimeMillis();
     private final long deadline;
     private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
-            late();
+            onTimeout();
         }
     };
     private @Nullable SslHandler ssl;
@@ -47,7 +47,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
             EndpointPool pool,
             LoopContext loop,
             HeadScratch scratch,
-            EndpointTerms terms,
+            EndpointSettings terms,
             @Nullable SslContext context) {
         this.pool = pool;
         this.loop = loop;
@@ -88,7 +88,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext own) {
         if (ssl == null) {
-            share(own);
+            switchToHttp2(own);
         } else {
             channel = own.channel();
             loop.timer().set(clock, deadline);
@@ -114,7 +114,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
         }
         if (EndpointTls.isHttp2(known)) {
             pool.secured(EndpointTls.isResumed(known, begunMillis));
-            share(own);
+            switchToHttp2(own);
         } else if (terms.protocol() == UpstreamProtocol.AUTO) {
             pool.secured(EndpointTls.isResumed(known, begunMillis));
             loop.timer().remove(clock);
@@ -129,14 +129,14 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     }
 
     /** Switches to HTTP/2. The connection notifies the pool when the endpoint's SETTINGS arrive. */
-    private void share(ChannelHandlerContext own) {
+    private void switchToHttp2(ChannelHandlerContext own) {
         loop.timer().remove(clock);
         SharedConnection connection = new SharedConnection(pool, loop, scratch, context != null);
         loop.timer().set(connection.clock(), deadline);
         own.pipeline().replace(this, null, connection.frames());
     }
 
-    private void late() {
+    private void onTimeout() {
         if (channel != null) {
             channel.close();
         }

@@ -38,7 +38,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
-            late();
+            onTimeout();
         }
     };
     private int length;
@@ -100,7 +100,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
             created.pipeline().addLast(handler);
             handler.handshakeFuture().addListener(done -> {
                 if (done.isSuccess()) {
-                    ask();
+                    sendRequest();
                 } else {
                     finish(false, "TLS: " + TlsFailure.reason(done.cause()));
                 }
@@ -116,18 +116,18 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         if (endpoint.tls() == null) {
-            ask();
+            sendRequest();
         }
     }
 
-    private void ask() {
+    private void sendRequest() {
         Channel open = channel;
         if (open == null) {
             throw new IllegalStateException("not connected");
         }
         if (settings.probe() instanceof Health.Probe.Tcp) {
             finish(true, "");
-        } else if (speaksFrames(open)) {
+        } else if (isHttp2(open)) {
             boolean secure = endpoint.tls() != null;
             open.pipeline()
                     .addBefore(NAME, null, FrameProbe.handler(settings.probe(), endpoint.id(), secure, this::finish));
@@ -142,7 +142,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private boolean speaksFrames(Channel open) {
+    private boolean isHttp2(Channel open) {
         SslHandler secured = open.pipeline().get(SslHandler.class);
         return secured == null ? endpoint.protocol() == UpstreamProtocol.H2 : EndpointTls.isHttp2(secured);
     }
@@ -155,11 +155,11 @@ public final class Prober extends ChannelInboundHandlerAdapter {
         in.release();
         length += count;
         if (!done) {
-            judge();
+            evaluate();
         }
     }
 
-    private void judge() {
+    private void evaluate() {
         int end = head.parse(answer, length);
         if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length == answer.length) {
             finish(false, "the response is not HTTP");
@@ -182,7 +182,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
         finish(false, "connection failed");
     }
 
-    private void late() {
+    private void onTimeout() {
         finish(false, "no response in time");
     }
 

@@ -9,20 +9,20 @@ final class Pulse {
     static final long STILL_NANOS = 305_000_000_000L;
 
     /** Timeout for the ping ack. */
-    static final long ANSWER_NANOS = 10_000_000_000L;
+    static final long PING_TIMEOUT_NANOS = 10_000_000_000L;
 
     /** An exchange abandoned after this much silence makes the connection suspect. */
     static final long SUSPECT_NANOS = 1_000_000_000L;
 
     private boolean busy;
-    private boolean asked;
+    private boolean pingSent;
     private boolean suspect;
-    private long askedAt;
-    private long heardAt;
-    private long newsAt;
+    private long pingSentAt;
+    private long receivedAt;
+    private long activityAt;
     private long since;
 
-    enum Beat {
+    enum Action {
         WAIT,
         /** Send a ping. */
         ASK,
@@ -33,8 +33,8 @@ final class Pulse {
     }
 
     Pulse(long now) {
-        heardAt = now;
-        newsAt = now;
+        receivedAt = now;
+        activityAt = now;
         since = now;
     }
 
@@ -51,17 +51,17 @@ final class Pulse {
     }
 
     /** Records received data. Returns whether the connection stops being suspect. */
-    boolean heard(long now) {
+    boolean onReceived(long now) {
         boolean relieved = suspect;
-        heardAt = now;
-        asked = false;
+        receivedAt = now;
+        pingSent = false;
         suspect = false;
         return relieved;
     }
 
     /** Records data other than a ping ack. */
-    void heardNews() {
-        newsAt = heardAt;
+    void onActivity() {
+        activityAt = receivedAt;
     }
 
     /** Whether to withhold new exchanges until data arrives. */
@@ -71,7 +71,7 @@ final class Pulse {
 
     /** Records an abandoned exchange sent at {@code sentAt}. Returns whether to ping now. */
     boolean suspects(long sentAt, long now) {
-        if (heardAt - sentAt >= 0 || now - sentAt <= SUSPECT_NANOS) {
+        if (receivedAt - sentAt >= 0 || now - sentAt <= SUSPECT_NANOS) {
             return false;
         }
         boolean first = !suspect;
@@ -80,29 +80,29 @@ final class Pulse {
     }
 
     /** Records a sent ping. */
-    void asked(long now) {
-        if (!asked) {
-            asked = true;
-            askedAt = now;
+    void pingSent(long now) {
+        if (!pingSent) {
+            pingSent = true;
+            pingSentAt = now;
         }
     }
 
     /** The time of the next check. */
     long next(long idleNanos) {
-        if (asked) {
-            return askedAt + ANSWER_NANOS;
+        if (pingSent) {
+            return pingSentAt + PING_TIMEOUT_NANOS;
         }
         if (!busy) {
             return since + idleNanos;
         }
-        long quietSince = heardAt - since > 0 ? heardAt : since;
-        return quietSince + (newsAt == heardAt ? QUIET_NANOS : STILL_NANOS);
+        long quietSince = receivedAt - since > 0 ? receivedAt : since;
+        return quietSince + (activityAt == receivedAt ? QUIET_NANOS : STILL_NANOS);
     }
 
-    Beat look(long now, long idleNanos) {
+    Action check(long now, long idleNanos) {
         if (now - next(idleNanos) < 0) {
-            return Beat.WAIT;
+            return Action.WAIT;
         }
-        return asked ? Beat.DEAD : busy ? Beat.ASK : Beat.LEAVE;
+        return pingSent ? Action.DEAD : busy ? Action.ASK : Action.LEAVE;
     }
 }

@@ -23,7 +23,7 @@ final class SharedConnection {
     private static final Pace RESETS = Pace.of(20, 100);
 
     /** Completed responses that offset one reset. */
-    private static final int ANSWERED = 4;
+    private static final int COMPLETED_PER_RESET = 4;
 
     private final EndpointPool pool;
     private final LoopContext loop;
@@ -31,10 +31,10 @@ final class SharedConnection {
     private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
-            look(nowNanos);
+            checkKeepAlive(nowNanos);
         }
     };
-    private final Pulse pulse = new Pulse(System.nanoTime());
+    private final Pulse keepAlive = new Pulse(System.nanoTime());
     private int nextId = 1;
     private int streams;
     private long resets = System.nanoTime();
@@ -72,18 +72,18 @@ final class SharedConnection {
         return settled
                 && !closed
                 && !retiring
-                && !pulse.isSuspect()
+                && !keepAlive.isSuspect()
                 && streams < connection().local().maxActiveStreams();
     }
 
     /** The endpoint's concurrent stream limit. */
-    int most() {
+    int maxStreams() {
         return connection().local().maxActiveStreams();
     }
 
     /** Whether the endpoint currently allows no streams. */
-    boolean isShut() {
-        return settled && !closed && !retiring && most() == 0;
+    boolean allowsNoStreams() {
+        return settled && !closed && !retiring && maxStreams() == 0;
     }
 
     boolean isIdle() {
@@ -94,7 +94,7 @@ final class SharedConnection {
     SharedStream take() {
         SharedStream taken = new SharedStream(this, used && streams == 0);
         if (streams++ == 0) {
-            pulse.busy(System.nanoTime());
+            keepAlive.busy(System.nanoTime());
             watch();
         }
         used = true;
@@ -134,21 +134,21 @@ final class SharedConnection {
             return;
         }
         if (streams == 0) {
-            pulse.idle(System.nanoTime());
+            keepAlive.idle(System.nanoTime());
             if (retiring) {
                 close();
                 return;
             }
             watch();
         }
-        pool.roomAgain(this);
+        pool.onCapacity(this);
     }
 
     /** Called when an exchange is abandoned before its response is complete. */
     void abandoned(long sentAt) {
         long now = System.nanoTime();
-        if (!closed && pulse.suspects(sentAt, now)) {
-            ask(now); // detect a dead connection once for all streams
+        if (!closed && keepAlive.suspects(sentAt, now)) {
+            ping(now); // detect a dead connection once for all streams
         }
         boolean calm = RESETS.admits(resets, now);
         resets = RESETS.after(resets, now);
@@ -158,44 +158,44 @@ final class SharedConnection {
     }
 
     /** Credits a completed response. */
-    void answered() {
-        resets -= RESETS.intervalNanos() / ANSWERED;
+    void responseCompleted() {
+        resets -= RESETS.intervalNanos() / COMPLETED_PER_RESET;
     }
 
     /** Records received data. */
-    void heard() {
-        if (pulse.heard(System.nanoTime())) {
-            pool.roomAgain(this);
+    void onReceived() {
+        if (keepAlive.onReceived(System.nanoTime())) {
+            pool.onCapacity(this);
         }
     }
 
     /** Records data other than a ping ack. */
-    void heardNews() {
-        pulse.heardNews();
+    void onActivity() {
+        keepAlive.onActivity();
     }
 
-    private void look(long now) {
+    private void checkKeepAlive(long now) {
         if (!settled) {
             late = true;
             frames.abort();
             return;
         }
-        switch (pulse.look(now, pool.idleNanos())) {
+        switch (keepAlive.check(now, pool.idleNanos())) {
             case WAIT -> watch();
-            case ASK -> ask(now);
+            case ASK -> ping(now);
             case LEAVE -> close();
             case DEAD -> frames.abort();
         }
     }
 
-    private void ask(long now) {
-        pulse.asked(now);
+    private void ping(long now) {
+        keepAlive.pingSent(now);
         frames.ping();
         watch();
     }
 
     private void watch() {
-        loop.timer().set(clock, pulse.next(pool.idleNanos()));
+        loop.timer().set(clock, keepAlive.next(pool.idleNanos()));
     }
 
     /**
@@ -210,7 +210,7 @@ final class SharedConnection {
             watch();
             pool.opened(this);
         } else {
-            pool.roomAgain(this);
+            pool.onCapacity(this);
         }
     }
 
@@ -258,7 +258,7 @@ final class SharedConnection {
     void close() {
         if (!closed && !leaving) {
             leaving = true;
-            frames.leave();
+            frames.closeGracefully();
         }
     }
 

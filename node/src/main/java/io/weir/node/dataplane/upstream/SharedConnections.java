@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.upstream;
 
-import io.weir.node.dataplane.upstream.WaitingLine.Wait;
+import io.weir.node.dataplane.upstream.WaitingLine.PendingAcquire;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedConnections {
     /** The assumed stream limit until it is known: the minimum recommended by RFC 9113 §6.5.2. */
-    private static final int USUAL_ROOM = 100;
+    private static final int DEFAULT_MAX_STREAMS = 100;
 
     private final List<SharedConnection> open = new ArrayList<>(2);
-    private final ArrayDeque<Wait> arriving = new ArrayDeque<>();
+    private final ArrayDeque<PendingAcquire> arriving = new ArrayDeque<>();
     private int openings;
-    private int room = USUAL_ROOM;
+    private int room = DEFAULT_MAX_STREAMS;
 
     boolean isEmpty() {
         return open.isEmpty();
@@ -34,9 +34,9 @@ final class SharedConnections {
     }
 
     /** Whether the endpoint currently allows no streams, so that another connection would not help. */
-    boolean isShut() {
+    boolean allowsNoStreams() {
         for (int i = 0; i < open.size(); i++) {
-            if (open.get(i).isShut()) {
+            if (open.get(i).allowsNoStreams()) {
                 return true;
             }
         }
@@ -48,11 +48,11 @@ final class SharedConnections {
         return arriving.size() < (long) openings * room;
     }
 
-    void await(Wait wait) {
+    void await(PendingAcquire wait) {
         arriving.addLast(wait);
     }
 
-    boolean forget(Wait wait) {
+    boolean forget(PendingAcquire wait) {
         return arriving.removeFirstOccurrence(wait);
     }
 
@@ -61,16 +61,16 @@ final class SharedConnections {
     }
 
     /** Ends a connection attempt and returns all waiters, to be dispatched again. */
-    List<Wait> openingEnded() {
+    List<PendingAcquire> openingEnded() {
         openings--;
-        List<Wait> waits = new ArrayList<>(arriving);
+        List<PendingAcquire> waits = new ArrayList<>(arriving);
         arriving.clear();
         return waits;
     }
 
     void add(SharedConnection connection) {
         open.add(connection);
-        room = Math.max(1, connection.most());
+        room = Math.max(1, connection.maxStreams());
     }
 
     void remove(SharedConnection connection) {

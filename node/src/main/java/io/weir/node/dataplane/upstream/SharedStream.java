@@ -54,7 +54,7 @@ final class SharedStream implements UpstreamStream {
     }
 
     @Override
-    public boolean isUsed() {
+    public boolean isReused() {
         return onUsed;
     }
 
@@ -65,7 +65,7 @@ final class SharedStream implements UpstreamStream {
     }
 
     @Override
-    public boolean asksForTunnel(ParsedRequest request) {
+    public boolean requestTunnel(ParsedRequest request) {
         if (connection.takesTunnels()) {
             accept = WebSocketHandshake.accept(request);
             return true;
@@ -139,7 +139,7 @@ final class SharedStream implements UpstreamStream {
         if (newReading && held > 0 && known != null) {
             int back = held;
             held = 0;
-            connection.frames().giveBack(known, back);
+            connection.frames().consumeBytes(known, back);
             widen(back);
         }
     }
@@ -213,7 +213,7 @@ final class SharedStream implements UpstreamStream {
     }
 
     private void takeTunnel(HeadScratch scratch, byte[] proof, AnswerSink whose) {
-        if (!scratch.readUpgrade(proof) || !whose.takesTunnel(scratch.head)) {
+        if (!scratch.readUpgrade(proof) || !whose.acceptsTunnel(scratch.head)) {
             malformed();
             return;
         }
@@ -320,7 +320,7 @@ final class SharedStream implements UpstreamStream {
     /** The response is complete, so the rest of the request is not needed (RFC 9113 §8.1). */
     private void finish() {
         sink = null;
-        connection.answered();
+        connection.responseCompleted();
         if (!requestEnded || queued > 0) {
             reset(Http2Error.CANCEL);
         }

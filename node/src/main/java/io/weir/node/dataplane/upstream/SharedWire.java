@@ -20,7 +20,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
-import io.weir.node.dataplane.upstream.FrameBudget.CountedFrames;
+import io.weir.node.dataplane.upstream.FrameBudget.BudgetedFrameReader;
 
 /**
  * The Netty HTTP/2 components of one {@link SharedConnection}.
@@ -52,7 +52,8 @@ record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder
                 return scratch.reader.clear();
             }
         };
-        CountedFrames reader = new CountedFrames(new DefaultHttp2FrameReader(heads, MAX_SMALL_CONTINUATIONS), budget);
+        BudgetedFrameReader reader =
+                new BudgetedFrameReader(new DefaultHttp2FrameReader(heads, MAX_SMALL_CONTINUATIONS), budget);
         Http2ConnectionDecoder decoder = new DefaultHttp2ConnectionDecoder(
                 connection, encoder, reader, Http2PromisedRequestVerifier.ALWAYS_VERIFY, true, true, false);
         return new SharedWire(decoder, encoder, budget);

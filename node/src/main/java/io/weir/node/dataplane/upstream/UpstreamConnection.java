@@ -24,8 +24,8 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
-import io.weir.node.dataplane.upstream.UpstreamPools.EndpointTerms;
-import io.weir.node.dataplane.upstream.WaitingLine.Wait;
+import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
+import io.weir.node.dataplane.upstream.WaitingLine.PendingAcquire;
 import io.weir.protocol.http.ParsedRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +83,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
 
     /** The TLS context it was opened with; null for plaintext. */
     @Nullable
-    SslContext madeWith() {
+    SslContext sslContext() {
         return context;
     }
 
@@ -113,7 +113,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     }
 
     @Override
-    public boolean isUsed() {
+    public boolean isReused() {
         return used;
     }
 
@@ -124,7 +124,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     }
 
     @Override
-    public boolean asksForTunnel(ParsedRequest request) {
+    public boolean requestTunnel(ParsedRequest request) {
         return true;
     }
 
@@ -184,7 +184,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
 
     @Override
     public void abandon() {
-        answer.leave();
+        answer.detach();
         if (answer.isTunnel()) {
             channel().config().setOption(ChannelOption.SO_LINGER, 0); // propagate the reset
         }
@@ -193,7 +193,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
 
     @Override
     public void endTunnel() {
-        answer.leave();
+        answer.detach();
         pool.closesSoon(this);
         Channel known = channel();
         setReading(true);
@@ -224,7 +224,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     }
 
     /** Ends the exchange; {@code keeps} if the endpoint allows reuse. */
-    void answered(boolean keeps) {
+    void responseCompleted(boolean keeps) {
         used = true;
         if (keeps && requestSent && isOpen()) {
             setReading(true);
@@ -281,15 +281,16 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     }
 
     /** Opens an HTTP/1.1 connection: TCP, then TLS if configured, both within the connect timeout. Confined to its loop. */
-    static final class Opening {
+    static final class Http1Connector {
         private final EndpointPool pool;
         private final LoopContext loop;
         private final UpstreamConnection connection;
-        private final Wait wait;
+        private final PendingAcquire wait;
         private final long deadline;
         private final long begunMillis = System.currentTimeMillis();
 
-        private Opening(EndpointPool pool, LoopContext loop, UpstreamConnection connection, Wait wait, int millis) {
+        private Http1Connector(
+                EndpointPool pool, LoopContext loop, UpstreamConnection connection, PendingAcquire wait, int millis) {
             this.pool = pool;
             this.loop = loop;
             this.connection = connection;
@@ -299,8 +300,12 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
 
         /** Reports the outcome to the pool exactly once. */
         static void begin(
-                EndpointPool pool, LoopContext loop, EndpointTerms terms, UpstreamConnection connection, Wait wait) {
-            Opening opening = new Opening(pool, loop, connection, wait, terms.connectMillis());
+                EndpointPool pool,
+                LoopContext loop,
+                EndpointSettings terms,
+                UpstreamConnection connection,
+                PendingAcquire wait) {
+            Http1Connector opening = new Http1Connector(pool, loop, connection, wait, terms.connectMillis());
             ChannelFuture connecting = new Bootstrap()
                     .group(loop.events())
                     .channel(loop.transport().client())

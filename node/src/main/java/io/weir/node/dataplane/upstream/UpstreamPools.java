@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** One loop's connection pools for all endpoints. Confined to that loop. */
 public final class UpstreamPools {
     private final LoopContext loop;
-    private final Gates gates;
+    private final ConnectionLimits gates;
     private final HeadScratch scratch = new HeadScratch();
     private @Nullable EndpointPool[] bySlot = new EndpointPool[0];
 
     /** Per-endpoint connection counts, shared by all loops. Thread-safe. */
-    public static final class Gates {
+    public static final class ConnectionLimits {
         private final ConcurrentHashMap<Integer, ConnectionGate> bySlot = new ConcurrentHashMap<>();
 
         ConnectionGate of(int slot) {
@@ -27,19 +27,19 @@ public final class UpstreamPools {
         }
     }
 
-    public UpstreamPools(LoopContext loop, Gates gates) {
+    public UpstreamPools(LoopContext loop, ConnectionLimits gates) {
         this.loop = loop;
         this.gates = gates;
     }
 
     /** Passes a connection or a failure to {@code taker}, now or later. */
-    public void acquire(UpstreamPlan upstream, EndpointPlan endpoint, ConnectionTaker taker, long ticket) {
+    public void acquire(UpstreamPlan upstream, EndpointPlan endpoint, ConnectionRequester taker, long ticket) {
         pool(endpoint.status().slot()).acquire(upstream, endpoint, taker, ticket);
     }
 
     /** Cancels the request of {@code taker}. Returns whether it was queued behind the connection limit. */
-    public boolean forget(EndpointPlan endpoint, ConnectionTaker taker, long ticket) {
-        return pool(endpoint.status().slot()).forget(taker, ticket);
+    public boolean cancel(EndpointPlan endpoint, ConnectionRequester taker, long ticket) {
+        return pool(endpoint.status().slot()).cancel(taker, ticket);
     }
 
     /** Reserves a slot for an unpooled connection if the limit allows. Release it with {@link #closed}. */
@@ -91,7 +91,7 @@ public final class UpstreamPools {
      * Requests an upstream connection. Each request has a ticket, to distinguish late results from current ones. Called on
      * the loop.
      */
-    public interface ConnectionTaker {
+    public interface ConnectionRequester {
         /** False once that request has been abandoned. */
         boolean wantsConnection(long ticket);
 
@@ -102,7 +102,7 @@ public final class UpstreamPools {
     }
 
     /** A revision's precomputed connection settings for one endpoint. */
-    record EndpointTerms(
+    record EndpointSettings(
             UpstreamPlan upstream,
             EndpointPlan endpoint,
             int mostConnections,
@@ -110,10 +110,10 @@ public final class UpstreamPools {
             int connectMillis,
             long idleNanos) {
 
-        static EndpointTerms of(UpstreamPlan upstream, EndpointPlan endpoint) {
+        static EndpointSettings of(UpstreamPlan upstream, EndpointPlan endpoint) {
             UpstreamLimits limits = upstream.model().limits();
             long connectMillis = upstream.model().timeouts().connect().toMillis();
-            return new EndpointTerms(
+            return new EndpointSettings(
                     upstream,
                     endpoint,
                     limits.connections(),
@@ -137,7 +137,7 @@ public final class UpstreamPools {
         }
 
         /** Whether address and protocol are unchanged. */
-        boolean isReachedAs(EndpointTerms before) {
+        boolean isReachedAs(EndpointSettings before) {
             return address().equals(before.address()) && protocol() == before.protocol();
         }
     }

@@ -14,7 +14,7 @@ public interface UpstreamStream {
     boolean framesBodies();
 
     /** Whether the connection is reused, and so may have been closed by the peer. */
-    boolean isUsed();
+    boolean isReused();
 
     /** Starts the exchange. A response to HEAD has no body. */
     void begin(AnswerSink sink, boolean isHead);
@@ -23,7 +23,7 @@ public interface UpstreamStream {
      * Marks the next head as a tunnel request, whose acceptance is reported as an HTTP/1.1 101. Returns false if the
      * endpoint does not support tunnels; nothing may then be sent.
      */
-    boolean asksForTunnel(ParsedRequest request);
+    boolean requestTunnel(ParsedRequest request);
 
     /** {@code ended}: the request has no body. */
     void sendHead(HeadBuffer lines, boolean ended);

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.upstream;
 
-import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionTaker;
+import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitingLine {
     private final ConnectionGate gate;
-    private final ArrayDeque<Wait> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PendingAcquire> waiting = new ArrayDeque<>();
     private boolean starving;
 
     WaitingLine(ConnectionGate gate) {
@@ -23,7 +23,7 @@ final class WaitingLine {
      * @param most the limit across all loops
      * @param alone whether this loop has no connection
      */
-    boolean join(Wait wait, int most, boolean alone) {
+    boolean join(PendingAcquire wait, int most, boolean alone) {
         if (!gate.tryWait(most)) {
             return false;
         }
@@ -39,8 +39,8 @@ final class WaitingLine {
 
     /** The first request that has not been abandoned, or null. */
     @Nullable
-    Wait next() {
-        Wait next = waiting.pollFirst();
+    PendingAcquire next() {
+        PendingAcquire next = waiting.pollFirst();
         while (next != null) {
             gate.waitEnded();
             if (next.isWanted()) {
@@ -52,7 +52,7 @@ final class WaitingLine {
         return null;
     }
 
-    boolean forget(Wait wait) {
+    boolean forget(PendingAcquire wait) {
         boolean waited = waiting.removeFirstOccurrence(wait);
         if (waited) {
             gate.waitEnded();
@@ -62,7 +62,7 @@ final class WaitingLine {
     }
 
     /** Called when this loop has or is opening a connection. */
-    void isServed() {
+    void markServed() {
         starve(false);
     }
 
@@ -74,17 +74,17 @@ final class WaitingLine {
     private void starve(boolean now) {
         if (starving != now) {
             starving = now;
-            gate.starves(now);
+            gate.setStarved(now);
         }
     }
 
     /** Whether another loop is starving and should be given a slot. */
     boolean othersStarve() {
-        return !starving && gate.someStarve();
+        return !starving && gate.hasStarvedLoop();
     }
 
     /** One request for a connection. */
-    record Wait(ConnectionTaker taker, long ticket) {
+    record PendingAcquire(ConnectionRequester taker, long ticket) {
         boolean isWanted() {
             return taker.wantsConnection(ticket);
         }

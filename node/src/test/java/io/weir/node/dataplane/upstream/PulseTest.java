@@ -2,7 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.upstream.Pulse.Beat;
+import io.weir.node.dataplane.upstream.Pulse.Action;
 import org.junit.jupiter.api.Test;
 
 /** Connections that may be dead, or not needed any more. Times in seconds. */
@@ -17,20 +17,20 @@ final class PulseTest {
         return START + (long) (seconds * SECOND);
     }
 
-    private Beat look(double seconds) {
-        return pulse.look(at(seconds), IDLE);
+    private Action look(double seconds) {
+        return pulse.check(at(seconds), IDLE);
     }
 
     @Test
     void aConnectionThatIsNotNeededIsLeft() {
-        assertThat(look(59)).isEqualTo(Beat.WAIT);
+        assertThat(look(59)).isEqualTo(Action.WAIT);
         pulse.busy(at(59));
-        pulse.heard(at(61));
-        pulse.heardNews();
+        pulse.onReceived(at(61));
+        pulse.onActivity();
         pulse.idle(at(61));
-        assertThat(look(60)).isEqualTo(Beat.WAIT);
-        assertThat(look(120)).isEqualTo(Beat.WAIT);
-        assertThat(look(121)).isEqualTo(Beat.LEAVE);
+        assertThat(look(60)).isEqualTo(Action.WAIT);
+        assertThat(look(120)).isEqualTo(Action.WAIT);
+        assertThat(look(121)).isEqualTo(Action.LEAVE);
     }
 
     @Test
@@ -38,25 +38,25 @@ final class PulseTest {
         pulse.busy(at(50));
         assertThat(look(69))
                 .as("long silent before, but nothing was wanted then")
-                .isEqualTo(Beat.WAIT);
-        assertThat(look(70)).isEqualTo(Beat.ASK);
-        pulse.asked(at(70));
-        assertThat(look(79)).isEqualTo(Beat.WAIT);
-        assertThat(look(80)).isEqualTo(Beat.DEAD);
+                .isEqualTo(Action.WAIT);
+        assertThat(look(70)).isEqualTo(Action.ASK);
+        pulse.pingSent(at(70));
+        assertThat(look(79)).isEqualTo(Action.WAIT);
+        assertThat(look(80)).isEqualTo(Action.DEAD);
     }
 
     @Test
     void whoOnlyAnswersIsNotAskedAgainBeforeFiveMinutes() {
         pulse.busy(at(0));
-        pulse.asked(at(20));
-        pulse.heard(at(21));
-        assertThat(look(320)).isEqualTo(Beat.WAIT);
-        assertThat(look(326)).isEqualTo(Beat.ASK);
-        pulse.asked(at(326));
-        pulse.heard(at(327));
-        pulse.heardNews();
-        assertThat(look(346)).as("there was more than the answer").isEqualTo(Beat.WAIT);
-        assertThat(look(347)).isEqualTo(Beat.ASK);
+        pulse.pingSent(at(20));
+        pulse.onReceived(at(21));
+        assertThat(look(320)).isEqualTo(Action.WAIT);
+        assertThat(look(326)).isEqualTo(Action.ASK);
+        pulse.pingSent(at(326));
+        pulse.onReceived(at(327));
+        pulse.onActivity();
+        assertThat(look(346)).as("there was more than the answer").isEqualTo(Action.WAIT);
+        assertThat(look(347)).isEqualTo(Action.ASK);
     }
 
     @Test
@@ -66,18 +66,18 @@ final class PulseTest {
         assertThat(pulse.isSuspect()).isFalse();
         assertThat(pulse.suspects(at(10), at(25))).as("ask").isTrue();
         assertThat(pulse.suspects(at(12), at(26))).as("it has been asked").isFalse();
-        pulse.asked(at(25));
+        pulse.pingSent(at(25));
         assertThat(pulse.isSuspect()).isTrue();
-        assertThat(look(35)).isEqualTo(Beat.DEAD);
-        assertThat(pulse.heard(at(36))).as("it was not dead after all").isTrue();
-        assertThat(pulse.heard(at(37))).isFalse();
+        assertThat(look(35)).isEqualTo(Action.DEAD);
+        assertThat(pulse.onReceived(at(36))).as("it was not dead after all").isTrue();
+        assertThat(pulse.onReceived(at(37))).isFalse();
         assertThat(pulse.isSuspect()).isFalse();
     }
 
     @Test
     void anExchangeThatIsGivenUpWhileOthersAreAnsweredSaysNothing() {
         pulse.busy(at(10));
-        pulse.heard(at(24));
+        pulse.onReceived(at(24));
         assertThat(pulse.suspects(at(10), at(25))).isFalse();
         assertThat(pulse.isSuspect()).isFalse();
     }
