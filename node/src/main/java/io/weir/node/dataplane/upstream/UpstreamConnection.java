@@ -30,12 +30,12 @@ import io.weir.protocol.http.ParsedRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pooled HTTP/1.1 upstream connection with one exchange at a time. {@link AnswerIn} reads its responses. Confined to
+ * A pooled HTTP/1.1 upstream connection with one exchange at a time. {@link Http1ResponseReader} reads its responses. Confined to
  * its loop.
  */
 public final class UpstreamConnection extends ChannelInboundHandlerAdapter implements UpstreamStream {
     private final EndpointPool pool;
-    private final AnswerIn answer;
+    private final Http1ResponseReader answer;
     private final TimerEntry idle = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
@@ -57,7 +57,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     UpstreamConnection(
             EndpointPool pool, HeadScratch scratch, @Nullable EndpointTls tls, @Nullable SslContext context) {
         this.pool = pool;
-        this.answer = new AnswerIn(this, scratch);
+        this.answer = new Http1ResponseReader(this, scratch);
         this.tls = tls;
         this.context = context;
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Parses successive HTTP/1.1 responses on one upstream connection and passes head and body to the exchange's {@link
  * AnswerSink}.
  */
-final class AnswerIn {
+final class Http1ResponseReader {
     private static final int USUAL_HEAD = 4096;
 
     private final UpstreamConnection connection;
@@ -23,7 +23,7 @@ final class AnswerIn {
     private boolean keeps;
     private boolean tunnel;
 
-    AnswerIn(UpstreamConnection connection, HeadScratch scratch) {
+    Http1ResponseReader(UpstreamConnection connection, HeadScratch scratch) {
         this.connection = connection;
         this.scratch = scratch;
     }
