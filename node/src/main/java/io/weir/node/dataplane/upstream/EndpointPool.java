@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class EndpointPool {
     private final LoopContext loop;
     private final HeadScratch scratch;
-    private final ConnectionGate gate;
+    private final EndpointConnectionLimit gate;
     private final IdleConnections idle;
     private final SharedConnections shared = new SharedConnections();
     private final WaitingLine waiting;
@@ -33,7 +33,7 @@ final class EndpointPool {
     private boolean sharing;
     private int open;
 
-    EndpointPool(LoopContext loop, HeadScratch scratch, ConnectionGate gate) {
+    EndpointPool(LoopContext loop, HeadScratch scratch, EndpointConnectionLimit gate) {
         this.loop = loop;
         this.scratch = scratch;
         this.gate = gate;

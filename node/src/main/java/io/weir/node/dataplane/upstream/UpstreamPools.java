@@ -20,10 +20,10 @@ public final class UpstreamPools {
 
     /** Per-endpoint connection counts, shared by all loops. Thread-safe. */
     public static final class ConnectionLimits {
-        private final ConcurrentHashMap<Integer, ConnectionGate> bySlot = new ConcurrentHashMap<>();
+        private final ConcurrentHashMap<Integer, EndpointConnectionLimit> bySlot = new ConcurrentHashMap<>();
 
-        ConnectionGate of(int slot) {
-            return bySlot.computeIfAbsent(slot, any -> new ConnectionGate());
+        EndpointConnectionLimit of(int slot) {
+            return bySlot.computeIfAbsent(slot, any -> new EndpointConnectionLimit());
         }
     }
 

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * since no local exchange can then free one. Confined to its loop.
  */
 final class WaitingLine {
-    private final ConnectionGate gate;
+    private final EndpointConnectionLimit gate;
     private final ArrayDeque<PendingAcquire> waiting = new ArrayDeque<>();
     private boolean starving;
 
-    WaitingLine(ConnectionGate gate) {
+    WaitingLine(EndpointConnectionLimit gate) {
         this.gate = gate;
     }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Limits a node's connections to one endpoint. This is the only pool state that loops share, and is touched on open and
  * close, not on reuse. Thread-safe.
  */
-final class ConnectionGate {
+final class EndpointConnectionLimit {
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger starving = new AtomicInteger();
