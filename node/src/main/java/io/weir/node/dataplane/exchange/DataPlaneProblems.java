@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.EnumNames;
-import io.weir.node.dataplane.upstream.Failure;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.state.Freshness;
 import io.weir.protocol.http.HeadFault;
 import io.weir.protocol.http.Problem;
@@ -52,7 +52,7 @@ final class DataPlaneProblems {
 
     private DataPlaneProblems() {}
 
-    static Problem of(Failure failure) {
+    static Problem of(UpstreamFailure failure) {
         return switch (failure) {
             case CONNECT -> CONNECT_FAILED;
             case CONNECT_TIMEOUT -> CONNECT_TIMEOUT;

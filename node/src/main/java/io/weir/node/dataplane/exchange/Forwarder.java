@@ -8,7 +8,7 @@ import io.weir.node.dataplane.exchange.ResponseHeadWriter.RelocatedHead;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.AnswerSink;
-import io.weir.node.dataplane.upstream.Failure;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.decide.route.Relocation;
@@ -116,7 +116,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
     }
 
     @Override
-    public void onNoConnection(Failure failure) {
+    public void onNoConnection(UpstreamFailure failure) {
         fail(failure);
     }
 
@@ -452,7 +452,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
     }
 
     @Override
-    public void onFailure(Failure failure) {
+    public void onFailure(UpstreamFailure failure) {
         connection = null;
         endTranslation();
         if (exchange.call.deadline() <= System.nanoTime()) {
@@ -471,7 +471,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
     }
 
     /** The attempt failed before a response started. */
-    private void fail(Failure failure) {
+    private void fail(UpstreamFailure failure) {
         attempts.remember(failure);
         switch (failure) {
             case OVERLOADED, REFUSED, TOO_LARGE -> releaseEndpoint(); // no evidence about endpoint health
@@ -546,12 +546,12 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
             // A timeout in the pool queue is no evidence about endpoint health.
             boolean queued = traffic.pools().cancel(endpoint(), this, ticket);
             ticket++;
-            fail(queued ? Failure.OVERLOADED : Failure.CONNECT_TIMEOUT);
+            fail(queued ? UpstreamFailure.OVERLOADED : UpstreamFailure.CONNECT_TIMEOUT);
         } else if (!exchange.bodyReader().ended() && taken.isWritable()) {
             giveUp(DataPlaneProblems.HEAD_TIMEOUT);
         } else {
             abandonConnection();
-            fail(Failure.TIMEOUT);
+            fail(UpstreamFailure.TIMEOUT);
         }
     }
 

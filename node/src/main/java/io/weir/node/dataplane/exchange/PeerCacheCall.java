@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.upstream.AnswerSink;
-import io.weir.node.dataplane.upstream.Failure;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.PeerPlan;
@@ -100,8 +100,8 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
     }
 
     @Override
-    public void onNoConnection(Failure failure) {
-        if (failure == Failure.OVERLOADED) {
+    public void onNoConnection(UpstreamFailure failure) {
+        if (failure == UpstreamFailure.OVERLOADED) {
             notAsked();
         } else {
             fail();
@@ -156,7 +156,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
     }
 
     @Override
-    public void onFailure(Failure failure) {
+    public void onFailure(UpstreamFailure failure) {
         stream = null;
         fail();
     }

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.config.model.Upstream.Retry;
 import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.dataplane.upstream.Failure;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.decide.retry.Retries;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
@@ -24,7 +24,7 @@ final class RetryState {
     private final LoopContext loop;
     private @Nullable UpstreamState upstreamState;
     private @Nullable EndpointPlan next;
-    private @Nullable Failure lastFailure;
+    private @Nullable UpstreamFailure lastFailure;
     private long excluded;
     private long pushbackNanos;
     private int failures;
@@ -78,7 +78,7 @@ final class RetryState {
      */
     private @Nullable EndpointPlan pick(UpstreamPlan plan) {
         EndpointPlan endpoint = loop.picker().pick(plan, exchange, loop.counters(), excluded, (int) loop.random());
-        boolean innocent = lastFailure == Failure.RESET && reused || lastFailure == Failure.REFUSED;
+        boolean innocent = lastFailure == UpstreamFailure.RESET && reused || lastFailure == UpstreamFailure.REFUSED;
         if (endpoint == null && innocent) {
             return loop.picker().pick(plan, exchange, loop.counters(), 0, (int) loop.random());
         }
@@ -101,21 +101,21 @@ final class RetryState {
     }
 
     /** Whether to retry after this failure. */
-    boolean shouldRetry(Failure failure, boolean replayable) {
+    boolean shouldRetry(UpstreamFailure failure, boolean replayable) {
         Retry.Condition condition = condition(failure);
         boolean wanted = retries()
                 .afterFailure(condition, exchange.changes.retriedMethod(), failures, sent, replayable, false)
                 .isRetry();
         // A request that was never sent, or hit a stale connection, adds no load.
         boolean free = condition == Retry.Condition.CONNECT_FAILURE || condition == Retry.Condition.RESET && reused;
-        return failure != Failure.MALFORMED
-                && failure != Failure.TOO_LARGE
+        return failure != UpstreamFailure.MALFORMED
+                && failure != UpstreamFailure.TOO_LARGE
                 && wanted
                 && (free || takesBudget())
                 && findsAnother();
     }
 
-    void remember(Failure failure) {
+    void remember(UpstreamFailure failure) {
         lastFailure = failure;
     }
 
@@ -155,7 +155,7 @@ final class RetryState {
         return next != null;
     }
 
-    private Retry.Condition condition(Failure failure) {
+    private Retry.Condition condition(UpstreamFailure failure) {
         return switch (failure) {
             // With TLS 1.3 an endpoint rejects a client certificate only after the request has been sent.
             case TLS -> sent ? Retry.Condition.RESET : Retry.Condition.CONNECT_FAILURE;

@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.upstream.AnswerSink;
-import io.weir.node.dataplane.upstream.Failure;
+import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.protocol.http.Method;
@@ -176,7 +176,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     public void onIdle() {
         if (chain.isAborted()) {
             giveUp();
-            to.onFailure(Failure.MALFORMED);
+            to.onFailure(UpstreamFailure.MALFORMED);
             return;
         }
         if (!complete && chain.hasEndedOutput()) {
@@ -266,7 +266,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     }
 
     @Override
-    public void onFailure(Failure failure) {
+    public void onFailure(UpstreamFailure failure) {
         complete = true;
         to.onFailure(failure);
     }

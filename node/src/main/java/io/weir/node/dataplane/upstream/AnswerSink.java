@@ -33,7 +33,7 @@ public interface AnswerSink {
     void onTrailers(byte[] lines);
 
     /** The connection is closed and the sink no longer owns it. */
-    void onFailure(Failure failure);
+    void onFailure(UpstreamFailure failure);
 
     /** The upstream can accept more request data. */
     void onUpstreamWritable();

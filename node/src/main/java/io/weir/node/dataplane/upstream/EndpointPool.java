@@ -68,7 +68,7 @@ final class EndpointPool {
         } else if (!shared.allowsNoStreams() && gate.tryOpen(settings().mostConnections())) {
             connect(wait);
         } else if (!waiting.join(wait, settings().mostWaiting(), open == 0)) {
-            wait.fail(Failure.OVERLOADED);
+            wait.fail(UpstreamFailure.OVERLOADED);
         }
     }
 
@@ -124,11 +124,11 @@ final class EndpointPool {
         SslContext context = madeWith;
         if (now.address().isUnresolved()) {
             gate.closed();
-            wait.fail(Failure.CONNECT);
+            wait.fail(UpstreamFailure.CONNECT);
         } else if (secured != null && context == null) {
             gate.closed();
             handshakes.failed(now.endpoint(), "the client certificate for the upstream is not available");
-            wait.fail(Failure.TLS);
+            wait.fail(UpstreamFailure.TLS);
         } else if (now.protocol() != UpstreamProtocol.HTTP_1_1) {
             begun();
             shared.opening();
@@ -186,7 +186,7 @@ final class EndpointPool {
     }
 
     /** A possibly HTTP/2 connection failed to open. */
-    void notOpened(Failure failure) {
+    void notOpened(UpstreamFailure failure) {
         gone();
         shared.openingEnded().forEach(wait -> wait.fail(failure));
     }
@@ -249,9 +249,9 @@ final class EndpointPool {
             gone();
         } else if (refusal != null && TlsFailure.isTls(refusal)) {
             tlsFailed(refusal);
-            notOpened(Failure.TLS);
+            notOpened(UpstreamFailure.TLS);
         } else {
-            notOpened(connection.isLate() ? Failure.CONNECT_TIMEOUT : Failure.CONNECT);
+            notOpened(connection.isLate() ? UpstreamFailure.CONNECT_TIMEOUT : UpstreamFailure.CONNECT);
         }
     }
 

@@ -222,11 +222,11 @@ final class FrameHandler extends Http2ConnectionHandler {
         }
         if (outbound) {
             boolean tooLarge = error instanceof Http2Exception.HeaderListSizeException;
-            Failure failure = tooLarge ? Failure.TOO_LARGE : Failure.RESET;
+            UpstreamFailure failure = tooLarge ? UpstreamFailure.TOO_LARGE : UpstreamFailure.RESET;
             context.executor()
                     .execute(() -> fault(exchange, failure, error)); // deferred: the send call has not returned
         } else {
-            fault(exchange, Failure.MALFORMED, error);
+            fault(exchange, UpstreamFailure.MALFORMED, error);
         }
     }
 
@@ -248,7 +248,7 @@ final class FrameHandler extends Http2ConnectionHandler {
         flush(context());
     }
 
-    private void fault(SharedStream exchange, Failure failure, Http2Exception.StreamException error) {
+    private void fault(SharedStream exchange, UpstreamFailure failure, Http2Exception.StreamException error) {
         exchange.onFault(failure);
         reset(error.streamId(), error.error());
         flush(context());

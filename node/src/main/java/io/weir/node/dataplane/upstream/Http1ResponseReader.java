@@ -203,7 +203,7 @@ final class Http1ResponseReader {
         sink = null;
         connection.close();
         if (whose != null) {
-            whose.onFailure(Failure.MALFORMED);
+            whose.onFailure(UpstreamFailure.MALFORMED);
         }
     }
 

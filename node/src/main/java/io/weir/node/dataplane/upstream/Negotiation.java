@@ -71,7 +71,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
                 boolean late = done.cause() instanceof ConnectTimeoutException;
-                pool.notOpened(late ? Failure.CONNECT_TIMEOUT : Failure.CONNECT); // it was never active
+                pool.notOpened(late ? UpstreamFailure.CONNECT_TIMEOUT : UpstreamFailure.CONNECT); // it was never active
             }
         });
     }
@@ -146,10 +146,10 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext own) {
         loop.timer().remove(clock);
         if (System.nanoTime() - deadline >= 0) {
-            pool.notOpened(Failure.CONNECT_TIMEOUT);
+            pool.notOpened(UpstreamFailure.CONNECT_TIMEOUT);
         } else {
             pool.tlsFailed(refusal == null ? new ClosedChannelException() : refusal);
-            pool.notOpened(Failure.TLS);
+            pool.notOpened(UpstreamFailure.TLS);
         }
     }
 

@@ -28,7 +28,7 @@ final class SharedStream implements UpstreamStream {
     private final StreamWindow window = new StreamWindow(SharedWire.STREAM_WINDOW);
     private @Nullable AnswerSink sink;
     private @Nullable Http2Stream stream;
-    private Failure reason = Failure.RESET;
+    private UpstreamFailure reason = UpstreamFailure.RESET;
     private boolean headRequest;
     private boolean headRead;
     private boolean bodiless;
@@ -327,17 +327,17 @@ final class SharedStream implements UpstreamStream {
     }
 
     private void malformed() {
-        fail(Failure.MALFORMED);
+        fail(UpstreamFailure.MALFORMED);
         reset(Http2Error.PROTOCOL_ERROR);
     }
 
     /** The endpoint has reset the stream, which is closed next. */
     void onReset(long error) {
-        reason = error == Http2Error.REFUSED_STREAM.code() ? Failure.REFUSED : Failure.RESET;
+        reason = error == Http2Error.REFUSED_STREAM.code() ? UpstreamFailure.REFUSED : UpstreamFailure.RESET;
     }
 
     /** Handles a stream error; the stream is reset next. */
-    void onFault(Failure failure) {
+    void onFault(UpstreamFailure failure) {
         fail(failure);
     }
 
@@ -345,10 +345,10 @@ final class SharedStream implements UpstreamStream {
         leave();
         Http2Stream known = stream;
         boolean unseen = known != null && connection.isUnseen(known.id());
-        fail(unseen ? Failure.REFUSED : connection.isBroken() ? Failure.MALFORMED : reason);
+        fail(unseen ? UpstreamFailure.REFUSED : connection.isBroken() ? UpstreamFailure.MALFORMED : reason);
     }
 
-    private void fail(Failure failure) {
+    private void fail(UpstreamFailure failure) {
         AnswerSink whose = sink;
         sink = null;
         if (whose != null) {

@@ -247,7 +247,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
         if (answer.endsWithConnection() && (ssl == null || endedInOrder)) {
             whose.onBody(Unpooled.EMPTY_BUFFER, 0, 0, true);
         } else {
-            whose.onFailure(refused && !answer.isBegun() ? Failure.TLS : Failure.RESET);
+            whose.onFailure(refused && !answer.isBegun() ? UpstreamFailure.TLS : UpstreamFailure.RESET);
         }
     }
 
@@ -324,7 +324,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
             if (!connecting.isSuccess()) {
                 boolean late = connecting.cause() instanceof ConnectTimeoutException;
                 pool.closed(connection); // it was never active
-                wait.fail(late ? Failure.CONNECT_TIMEOUT : Failure.CONNECT);
+                wait.fail(late ? UpstreamFailure.CONNECT_TIMEOUT : UpstreamFailure.CONNECT);
             } else if (ssl == null) {
                 pool.opened(connection, wait);
             } else {
@@ -338,10 +338,10 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
                 loop.timer().clear(connection.idle());
                 pool.secured(connection, EndpointTls.isResumed(ssl, begunMillis), wait);
             } else if (System.nanoTime() >= deadline) {
-                wait.fail(Failure.CONNECT_TIMEOUT);
+                wait.fail(UpstreamFailure.CONNECT_TIMEOUT);
             } else {
                 pool.tlsFailed(handshake.cause());
-                wait.fail(Failure.TLS);
+                wait.fail(UpstreamFailure.TLS);
             }
         }
     }

@@ -98,7 +98,7 @@ public final class UpstreamPools {
         void onConnection(UpstreamStream stream);
 
         /** Connecting failed and nothing was sent. Not called for abandoned requests. */
-        void onNoConnection(Failure failure);
+        void onNoConnection(UpstreamFailure failure);
     }
 
     /** A revision's precomputed connection settings for one endpoint. */

@@ -89,7 +89,7 @@ final class WaitingLine {
             return taker.wantsConnection(ticket);
         }
 
-        void fail(Failure failure) {
+        void fail(UpstreamFailure failure) {
             if (isWanted()) {
                 taker.onNoConnection(failure);
             }

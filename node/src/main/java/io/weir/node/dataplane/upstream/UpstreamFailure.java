@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.upstream;
 
 /** Why an upstream attempt failed. */
-public enum Failure {
+public enum UpstreamFailure {
     /** The connection was refused, or the endpoint has no address. Nothing was sent. */
     CONNECT,
     /** Connecting timed out. Nothing was sent. */
