@@ -27,7 +27,7 @@ final class SharedConnection {
 
     private final EndpointPool pool;
     private final LoopContext loop;
-    private final FrameHandler frames;
+    private final Http2UpstreamHandler frames;
     private final TimerEntry clock = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
@@ -52,10 +52,10 @@ final class SharedConnection {
     SharedConnection(EndpointPool pool, LoopContext loop, HeadScratch scratch, boolean secure) {
         this.pool = pool;
         this.loop = loop;
-        this.frames = new FrameHandler(this, scratch, secure);
+        this.frames = new Http2UpstreamHandler(this, scratch, secure);
     }
 
-    FrameHandler frames() {
+    Http2UpstreamHandler frames() {
         return frames;
     }
 

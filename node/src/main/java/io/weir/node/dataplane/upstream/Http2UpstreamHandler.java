@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Adapts a {@link SharedConnection} to Netty's HTTP/2 codec and converts head lines to headers. Confined to its loop. */
-final class FrameHandler extends Http2ConnectionHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(FrameHandler.class);
+final class Http2UpstreamHandler extends Http2ConnectionHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(Http2UpstreamHandler.class);
     private static final long GOODBYE_MILLIS = 1_000;
 
     private final SharedConnection owner;
@@ -40,11 +40,11 @@ final class FrameHandler extends Http2ConnectionHandler {
     private boolean flushing;
 
     /** @param secure whether the connection is over TLS */
-    FrameHandler(SharedConnection owner, HeadScratch scratch, boolean secure) {
+    Http2UpstreamHandler(SharedConnection owner, HeadScratch scratch, boolean secure) {
         this(owner, scratch, secure, SharedWire.of(scratch));
     }
 
-    private FrameHandler(SharedConnection owner, HeadScratch scratch, boolean secure, SharedWire wire) {
+    private Http2UpstreamHandler(SharedConnection owner, HeadScratch scratch, boolean secure, SharedWire wire) {
         super(wire.decoder(), wire.encoder(), SharedWire.settings(), true);
         this.owner = owner;
         this.scratch = scratch;
@@ -291,10 +291,10 @@ final class FrameHandler extends Http2ConnectionHandler {
         private static final char ENABLE_CONNECT_PROTOCOL = 8;
 
         private final SharedConnection connection;
-        private final FrameHandler frames;
+        private final Http2UpstreamHandler frames;
         private final HeadScratch scratch;
 
-        ResponseFrameListener(SharedConnection connection, FrameHandler frames, HeadScratch scratch) {
+        ResponseFrameListener(SharedConnection connection, Http2UpstreamHandler frames, HeadScratch scratch) {
             this.connection = connection;
             this.frames = frames;
             this.scratch = scratch;
