@@ -130,7 +130,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
         } else if (isHttp2(open)) {
             boolean secure = endpoint.tls() != null;
             open.pipeline()
-                    .addBefore(NAME, null, FrameProbe.handler(settings.probe(), endpoint.id(), secure, this::finish));
+                    .addBefore(NAME, null, Http2Probe.handler(settings.probe(), endpoint.id(), secure, this::finish));
         } else if (settings.probe() instanceof Health.Probe.Http http && endpoint.protocol() != UpstreamProtocol.H2) {
             String host = http.host().orElse(endpoint.id());
             String request = "GET " + http.path() + " HTTP/1.1\r\nHost: " + host

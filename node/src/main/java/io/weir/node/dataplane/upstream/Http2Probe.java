@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One health probe over HTTP/2: an HTTP request or a gRPC call. Confined to its loop. */
-final class FrameProbe extends Http2FrameAdapter {
+final class Http2Probe extends Http2FrameAdapter {
     private static final int STREAM = 1;
     private static final int MAX_MESSAGE_LENGTH = 1024;
 
@@ -36,7 +36,7 @@ final class FrameProbe extends Http2FrameAdapter {
         void onResult(boolean healthy, String reason);
     }
 
-    private FrameProbe(Health.Probe probe, String host, boolean secure, ResultListener then) {
+    private Http2Probe(Health.Probe probe, String host, boolean secure, ResultListener then) {
         this.probe = probe;
         this.host = host;
         this.secure = secure;
@@ -45,7 +45,7 @@ final class FrameProbe extends Http2FrameAdapter {
 
     /** A handler that sends the probe and reads the response once added to a connected pipeline. */
     static Http2ConnectionHandler handler(Health.Probe probe, String endpoint, boolean secure, ResultListener then) {
-        return new HandlerBuilder(new FrameProbe(probe, host(probe).orElse(endpoint), secure, then)).build();
+        return new HandlerBuilder(new Http2Probe(probe, host(probe).orElse(endpoint), secure, then)).build();
     }
 
     private static Optional<String> host(Health.Probe probe) {
@@ -56,9 +56,9 @@ final class FrameProbe extends Http2FrameAdapter {
 
     private static final class HandlerBuilder
             extends AbstractHttp2ConnectionHandlerBuilder<Http2ConnectionHandler, HandlerBuilder> {
-        private final FrameProbe probe;
+        private final Http2Probe probe;
 
-        HandlerBuilder(FrameProbe probe) {
+        HandlerBuilder(Http2Probe probe) {
             this.probe = probe;
             server(false);
             frameListener(probe);
@@ -78,13 +78,13 @@ final class FrameProbe extends Http2FrameAdapter {
     }
 
     private static final class Handler extends Http2ConnectionHandler {
-        private final FrameProbe probe;
+        private final Http2Probe probe;
 
         Handler(
                 Http2ConnectionDecoder decoder,
                 Http2ConnectionEncoder encoder,
                 Http2Settings settings,
-                FrameProbe probe) {
+                Http2Probe probe) {
             super(decoder, encoder, settings, true);
             this.probe = probe;
         }
