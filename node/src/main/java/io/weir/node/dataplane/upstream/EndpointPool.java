@@ -133,7 +133,7 @@ final class EndpointPool {
             begun();
             shared.opening();
             shared.await(wait);
-            new Negotiation(this, loop, scratch, now, context).begin();
+            new NegotiatingConnector(this, loop, scratch, now, context).begin();
         } else {
             begun();
             UpstreamConnection connection = new UpstreamConnection(this, scratch, secured, context);

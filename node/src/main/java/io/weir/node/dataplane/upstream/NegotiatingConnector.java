@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Opens a connection that may use HTTP/2: TCP, TLS with ALPN, then the endpoint's SETTINGS, all within the connect
  * timeout. Confined to its loop.
  */
-final class Negotiation extends ChannelInboundHandlerAdapter {
+final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
     private final EndpointPool pool;
     private final LoopContext loop;
     private final HeadScratch scratch;
@@ -43,7 +43,7 @@ final class Negotiation extends ChannelInboundHandlerAdapter {
     private @Nullable Throwable refusal;
 
     /** @param context null for plaintext */
-    Negotiation(
+    NegotiatingConnector(
             EndpointPool pool,
             LoopContext loop,
             HeadScratch scratch,
