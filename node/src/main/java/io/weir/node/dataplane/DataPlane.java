@@ -16,7 +16,7 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.tls.ListenerTlsManager;
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.dataplane.tls.TlsResources;
-import io.weir.node.dataplane.upstream.Prober;
+import io.weir.node.dataplane.upstream.HealthProbe;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.filter.EndpointPicker.EndpointPickers;
 import io.weir.node.state.EndpointPlan;
@@ -164,7 +164,7 @@ public final class DataPlane implements Observations, Probes {
     public void probe(EndpointPlan endpoint, Health.Active settings, Consumer<Result> then) {
         LoopContext loop = traffic.get(Math.floorMod(nextProbe.getAndIncrement(), traffic.size()))
                 .loop();
-        loop.events().execute(() -> Prober.probe(loop, endpoint, settings, then));
+        loop.events().execute(() -> HealthProbe.probe(loop, endpoint, settings, then));
     }
 
     /**

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One health probe over a dedicated connection (the {@code Probes} port). Confined to its loop. */
-public final class Prober extends ChannelInboundHandlerAdapter {
+public final class HealthProbe extends ChannelInboundHandlerAdapter {
     private static final int MAX_HEAD_LENGTH = 16 * 1024;
     private static final String NAME = "prober";
 
@@ -45,7 +45,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     private boolean done;
     private @Nullable Channel channel;
 
-    private Prober(LoopContext loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
+    private HealthProbe(LoopContext loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
         this.loop = loop;
         this.endpoint = endpoint;
         this.settings = settings;
@@ -55,7 +55,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
     /** Calls {@code then} once, at the latest after the probe's timeout. */
     public static void probe(
             LoopContext loop, EndpointPlan endpoint, Health.Active settings, Consumer<Probes.Result> then) {
-        new Prober(loop, endpoint, settings, then).start();
+        new HealthProbe(loop, endpoint, settings, then).start();
     }
 
     private void start() {
@@ -78,7 +78,7 @@ public final class Prober extends ChannelInboundHandlerAdapter {
                     @Override
                     protected void initChannel(Channel created) {
                         secure(created);
-                        created.pipeline().addLast(NAME, Prober.this);
+                        created.pipeline().addLast(NAME, HealthProbe.this);
                     }
                 })
                 .connect(endpoint.address());
