@@ -34,7 +34,7 @@ final class SharedConnection {
             checkKeepAlive(nowNanos);
         }
     };
-    private final Pulse keepAlive = new Pulse(System.nanoTime());
+    private final ConnectionKeepAlive keepAlive = new ConnectionKeepAlive(System.nanoTime());
     private int nextId = 1;
     private int streams;
     private long resets = System.nanoTime();

@@ -1,7 +1,7 @@
 package io.weir.node.dataplane.upstream;
 
 /** Keep-alive and idle decisions for one {@link SharedConnection}. Takes the time and returns an action. Single-threaded. */
-final class Pulse {
+final class ConnectionKeepAlive {
     /** Silence on a busy connection before a ping is sent. */
     static final long QUIET_NANOS = 20_000_000_000L;
 
@@ -32,7 +32,7 @@ final class Pulse {
         DEAD
     }
 
-    Pulse(long now) {
+    ConnectionKeepAlive(long now) {
         receivedAt = now;
         activityAt = now;
         since = now;

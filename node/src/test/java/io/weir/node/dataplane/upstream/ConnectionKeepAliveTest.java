@@ -2,16 +2,16 @@ package io.weir.node.dataplane.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.dataplane.upstream.Pulse.Action;
+import io.weir.node.dataplane.upstream.ConnectionKeepAlive.Action;
 import org.junit.jupiter.api.Test;
 
 /** Connections that may be dead, or not needed any more. Times in seconds. */
-final class PulseTest {
+final class ConnectionKeepAliveTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long START = Long.MAX_VALUE - 100 * SECOND; // the clock may pass the largest number
     private static final long IDLE = 60 * SECOND;
 
-    private final Pulse pulse = new Pulse(START);
+    private final ConnectionKeepAlive pulse = new ConnectionKeepAlive(START);
 
     private static long at(double seconds) {
         return START + (long) (seconds * SECOND);
