@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.upstream;
 
-/** Keep-alive and idle decisions for one {@link SharedConnection}. Takes the time and returns an action. Single-threaded. */
+/** Keep-alive and idle decisions for one {@link Http2UpstreamConnection}. Takes the time and returns an action. Single-threaded. */
 final class ConnectionKeepAlive {
     /** Silence on a busy connection before a ping is sent. */
     static final long QUIET_NANOS = 20_000_000_000L;

@@ -51,7 +51,7 @@ final class EndpointPool {
         }
         updateTls();
         UpstreamConnection connection = idle.take();
-        SharedConnection roomy = connection == null ? shared.withRoom() : null;
+        Http2UpstreamConnection roomy = connection == null ? shared.withRoom() : null;
         if (connection != null) {
             taker.onConnection(connection);
         } else if (roomy != null) {
@@ -74,7 +74,7 @@ final class EndpointPool {
 
     private void requestAgain(List<PendingAcquire> waits) {
         for (PendingAcquire wait : waits) {
-            SharedConnection roomy = shared.withRoom();
+            Http2UpstreamConnection roomy = shared.withRoom();
             if (!wait.isWanted()) {
                 continue;
             }
@@ -174,7 +174,7 @@ final class EndpointPool {
         }
     }
 
-    void opened(SharedConnection connection) {
+    void opened(Http2UpstreamConnection connection) {
         sharing = true;
         List<PendingAcquire> waits = shared.openingEnded();
         shared.add(connection);
@@ -222,7 +222,7 @@ final class EndpointPool {
     }
 
     /** Called when the connection has stream capacity again or becomes idle. */
-    void onCapacity(SharedConnection connection) {
+    void onCapacity(Http2UpstreamConnection connection) {
         while (connection.hasRoom()) {
             PendingAcquire next = waiting.next();
             if (next == null) {
@@ -236,11 +236,11 @@ final class EndpointPool {
     }
 
     /** Called when the connection stops accepting exchanges. */
-    void retired(SharedConnection connection) {
+    void retired(Http2UpstreamConnection connection) {
         shared.remove(connection);
     }
 
-    void closed(SharedConnection connection, @Nullable Throwable refusal) {
+    void closed(Http2UpstreamConnection connection, @Nullable Throwable refusal) {
         shared.remove(connection);
         if (connection.isBroken() && refusal != null) {
             handshakes.broken(settings().endpoint(), TlsFailure.brief(refusal));

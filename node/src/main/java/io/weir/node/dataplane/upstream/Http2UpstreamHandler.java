@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adapts a {@link SharedConnection} to Netty's HTTP/2 codec and converts head lines to headers. Confined to its loop. */
+/** Adapts a {@link Http2UpstreamConnection} to Netty's HTTP/2 codec and converts head lines to headers. Confined to its loop. */
 final class Http2UpstreamHandler extends Http2ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Http2UpstreamHandler.class);
     private static final long GOODBYE_MILLIS = 1_000;
 
-    private final SharedConnection owner;
+    private final Http2UpstreamConnection owner;
     private final HeadScratch scratch;
     private final boolean secure;
     private final Http2Connection.PropertyKey key;
@@ -40,11 +40,11 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
     private boolean flushing;
 
     /** @param secure whether the connection is over TLS */
-    Http2UpstreamHandler(SharedConnection owner, HeadScratch scratch, boolean secure) {
+    Http2UpstreamHandler(Http2UpstreamConnection owner, HeadScratch scratch, boolean secure) {
         this(owner, scratch, secure, SharedWire.of(scratch));
     }
 
-    private Http2UpstreamHandler(SharedConnection owner, HeadScratch scratch, boolean secure, SharedWire wire) {
+    private Http2UpstreamHandler(Http2UpstreamConnection owner, HeadScratch scratch, boolean secure, SharedWire wire) {
         super(wire.decoder(), wire.encoder(), SharedWire.settings(), true);
         this.owner = owner;
         this.scratch = scratch;
@@ -285,16 +285,16 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
         }
     }
 
-    /** Dispatches the frames of a {@link SharedConnection} to their exchanges. */
+    /** Dispatches the frames of a {@link Http2UpstreamConnection} to their exchanges. */
     private static final class ResponseFrameListener extends Http2FrameAdapter {
         /** RFC 8441 §3. */
         private static final char ENABLE_CONNECT_PROTOCOL = 8;
 
-        private final SharedConnection connection;
+        private final Http2UpstreamConnection connection;
         private final Http2UpstreamHandler frames;
         private final HeadScratch scratch;
 
-        ResponseFrameListener(SharedConnection connection, Http2UpstreamHandler frames, HeadScratch scratch) {
+        ResponseFrameListener(Http2UpstreamConnection connection, Http2UpstreamHandler frames, HeadScratch scratch) {
             this.connection = connection;
             this.frames = frames;
             this.scratch = scratch;

@@ -131,7 +131,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
     /** Switches to HTTP/2. The connection notifies the pool when the endpoint's SETTINGS arrive. */
     private void switchToHttp2(ChannelHandlerContext own) {
         loop.timer().remove(clock);
-        SharedConnection connection = new SharedConnection(pool, loop, scratch, context != null);
+        Http2UpstreamConnection connection = new Http2UpstreamConnection(pool, loop, scratch, context != null);
         loop.timer().set(connection.clock(), deadline);
         own.pipeline().replace(this, null, connection.frames());
     }

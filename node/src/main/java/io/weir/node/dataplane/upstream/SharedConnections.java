@@ -14,7 +14,7 @@ final class SharedConnections {
     /** The assumed stream limit until it is known: the minimum recommended by RFC 9113 §6.5.2. */
     private static final int DEFAULT_MAX_STREAMS = 100;
 
-    private final List<SharedConnection> open = new ArrayList<>(2);
+    private final List<Http2UpstreamConnection> open = new ArrayList<>(2);
     private final ArrayDeque<PendingAcquire> arriving = new ArrayDeque<>();
     private int openings;
     private int room = DEFAULT_MAX_STREAMS;
@@ -24,7 +24,7 @@ final class SharedConnections {
     }
 
     @Nullable
-    SharedConnection withRoom() {
+    Http2UpstreamConnection withRoom() {
         for (int i = 0; i < open.size(); i++) {
             if (open.get(i).hasRoom()) {
                 return open.get(i);
@@ -68,17 +68,17 @@ final class SharedConnections {
         return waits;
     }
 
-    void add(SharedConnection connection) {
+    void add(Http2UpstreamConnection connection) {
         open.add(connection);
         room = Math.max(1, connection.maxStreams());
     }
 
-    void remove(SharedConnection connection) {
+    void remove(Http2UpstreamConnection connection) {
         open.remove(connection);
     }
 
     void closeIdle() {
-        for (SharedConnection connection : List.copyOf(open)) {
+        for (Http2UpstreamConnection connection : List.copyOf(open)) {
             if (connection.isIdle()) {
                 connection.retire();
             }
@@ -86,7 +86,7 @@ final class SharedConnections {
     }
 
     void retireAll() {
-        List.copyOf(open).forEach(SharedConnection::retire);
+        List.copyOf(open).forEach(Http2UpstreamConnection::retire);
     }
 
     /** Retires the oldest connection to free a slot for another loop. */

@@ -17,12 +17,12 @@ import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.WebSocketHandshake;
 import org.jspecify.annotations.Nullable;
 
-/** One exchange on a {@link SharedConnection}. Confined to its loop. */
+/** One exchange on a {@link Http2UpstreamConnection}. Confined to its loop. */
 final class SharedStream implements UpstreamStream {
     /** Request bytes that may queue behind flow control or the connection before backpressure applies. */
     static final int MAX_QUEUED = 32 * 1024;
 
-    private final SharedConnection connection;
+    private final Http2UpstreamConnection connection;
     private final boolean onUsed;
     private final BodyReader body = new BodyReader();
     private final StreamWindow window = new StreamWindow(SharedWire.STREAM_WINDOW);
@@ -43,7 +43,7 @@ final class SharedStream implements UpstreamStream {
     private int queued;
 
     /** @param onUsed whether the connection was idle before, and so may be stale */
-    SharedStream(SharedConnection connection, boolean onUsed) {
+    SharedStream(Http2UpstreamConnection connection, boolean onUsed) {
         this.connection = connection;
         this.onUsed = onUsed;
     }

@@ -23,7 +23,7 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.weir.node.dataplane.upstream.FrameBudget.BudgetedFrameReader;
 
 /**
- * The Netty HTTP/2 components of one {@link SharedConnection}.
+ * The Netty HTTP/2 components of one {@link Http2UpstreamConnection}.
  *
  * @param budget limits overhead frames
  */

@@ -1,6 +1,6 @@
 /**
  * Upstream connections: per-loop pools and probes. Start with {@link EndpointPool}, then {@link UpstreamConnection} for
- * HTTP/1.1 and {@link SharedConnection} for HTTP/2.
+ * HTTP/1.1 and {@link Http2UpstreamConnection} for HTTP/2.
  */
 @NullMarked
 package io.weir.node.dataplane.upstream;

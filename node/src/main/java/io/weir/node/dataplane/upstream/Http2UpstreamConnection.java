@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A pooled HTTP/2 upstream connection: tracks open streams, capacity and liveness. Confined to its loop. */
-final class SharedConnection {
+final class Http2UpstreamConnection {
     private static final long CLOSING_SECONDS = 2;
 
     /** Stream ids are not reused, so the connection is replaced at this id. */
@@ -49,7 +49,7 @@ final class SharedConnection {
     private boolean closed;
 
     /** @param secure whether it is over TLS */
-    SharedConnection(EndpointPool pool, LoopContext loop, HeadScratch scratch, boolean secure) {
+    Http2UpstreamConnection(EndpointPool pool, LoopContext loop, HeadScratch scratch, boolean secure) {
         this.pool = pool;
         this.loop = loop;
         this.frames = new Http2UpstreamHandler(this, scratch, secure);
