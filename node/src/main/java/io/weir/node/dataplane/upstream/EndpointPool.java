@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One loop's connection pool for one endpoint. Idle HTTP/1.1 connections are in {@link IdleConnections}, multiplexed
- * ones in {@link SharedConnections}. Confined to its loop unless noted.
+ * ones in {@link Http2ConnectionSet}. Confined to its loop unless noted.
  */
 final class EndpointPool {
     private final LoopContext loop;
     private final HeadScratch scratch;
     private final EndpointConnectionLimit gate;
     private final IdleConnections idle;
-    private final SharedConnections shared = new SharedConnections();
+    private final Http2ConnectionSet shared = new Http2ConnectionSet();
     private final WaitingLine waiting;
     private final Handshakes handshakes;
     private @Nullable EndpointSettings settings;

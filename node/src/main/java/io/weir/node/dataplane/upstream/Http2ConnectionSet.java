@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One loop's HTTP/2 connections to one endpoint, and the requests waiting for one to open. The oldest with capacity is
  * used first, to keep their number low. Confined to its loop.
  */
-final class SharedConnections {
+final class Http2ConnectionSet {
     /** The assumed stream limit until it is known: the minimum recommended by RFC 9113 §6.5.2. */
     private static final int DEFAULT_MAX_STREAMS = 100;
 
