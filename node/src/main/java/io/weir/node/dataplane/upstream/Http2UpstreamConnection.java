@@ -91,8 +91,8 @@ final class Http2UpstreamConnection {
     }
 
     /** Reserves a stream; requires {@link #hasRoom}. */
-    SharedStream take() {
-        SharedStream taken = new SharedStream(this, used && streams == 0);
+    Http2UpstreamStream take() {
+        Http2UpstreamStream taken = new Http2UpstreamStream(this, used && streams == 0);
         if (streams++ == 0) {
             keepAlive.busy(System.nanoTime());
             watch();
@@ -103,7 +103,7 @@ final class Http2UpstreamConnection {
 
     /** Returns null on failure, of which the exchange is notified. */
     @Nullable
-    Http2Stream open(SharedStream exchange) {
+    Http2Stream open(Http2UpstreamStream exchange) {
         int id = nextId;
         nextId += 2;
         if (id > LAST_ID) {

@@ -73,7 +73,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
         return context().alloc();
     }
 
-    Http2Stream open(int id, SharedStream exchange) throws Http2Exception {
+    Http2Stream open(int id, Http2UpstreamStream exchange) throws Http2Exception {
         Http2Stream stream = connection().local().createStream(id, false);
         stream.setProperty(key, exchange);
         return stream;
@@ -81,7 +81,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
 
     /** Null if the stream has no exchange. */
     @Nullable
-    SharedStream exchange(int id) {
+    Http2UpstreamStream exchange(int id) {
         Http2Stream stream = connection().stream(id);
         return stream == null ? null : stream.getProperty(key);
     }
@@ -203,7 +203,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
     }
 
     private void streamClosed(Http2Stream stream) {
-        SharedStream exchange = stream.getProperty(key);
+        Http2UpstreamStream exchange = stream.getProperty(key);
         if (exchange != null) {
             exchange.onClosed();
         }
@@ -213,7 +213,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
     @Override
     protected void onStreamError(
             ChannelHandlerContext context, boolean outbound, Throwable cause, Http2Exception.StreamException error) {
-        SharedStream exchange = exchange(error.streamId());
+        Http2UpstreamStream exchange = exchange(error.streamId());
         if (exchange == null) {
             if (!outbound && error.error() == Http2Error.STREAM_CLOSED && !recent.has(error.streamId())) {
                 resetUnknownStream(error.streamId());
@@ -248,7 +248,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
         flush(context());
     }
 
-    private void fault(SharedStream exchange, UpstreamFailure failure, Http2Exception.StreamException error) {
+    private void fault(Http2UpstreamStream exchange, UpstreamFailure failure, Http2Exception.StreamException error) {
         exchange.onFault(failure);
         reset(error.streamId(), error.error());
         flush(context());
@@ -311,7 +311,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
                 int padding,
                 boolean ended) {
             connection.onActivity();
-            @Nullable SharedStream exchange = frames.exchange(id);
+            @Nullable Http2UpstreamStream exchange = frames.exchange(id);
             if (exchange != null) {
                 exchange.onFields(scratch, ended);
             }
@@ -320,13 +320,13 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
         @Override
         public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean ended) {
             connection.onActivity();
-            @Nullable SharedStream exchange = frames.exchange(id);
+            @Nullable Http2UpstreamStream exchange = frames.exchange(id);
             return exchange == null ? data.readableBytes() + padding : exchange.onData(data, padding, ended);
         }
 
         @Override
         public void onRstStreamRead(ChannelHandlerContext context, int id, long error) {
-            @Nullable SharedStream exchange = frames.exchange(id);
+            @Nullable Http2UpstreamStream exchange = frames.exchange(id);
             if (exchange != null) {
                 exchange.onReset(error);
             }

@@ -18,7 +18,7 @@ import io.weir.protocol.http.WebSocketHandshake;
 import org.jspecify.annotations.Nullable;
 
 /** One exchange on a {@link Http2UpstreamConnection}. Confined to its loop. */
-final class SharedStream implements UpstreamStream {
+final class Http2UpstreamStream implements UpstreamStream {
     /** Request bytes that may queue behind flow control or the connection before backpressure applies. */
     static final int MAX_QUEUED = 32 * 1024;
 
@@ -43,7 +43,7 @@ final class SharedStream implements UpstreamStream {
     private int queued;
 
     /** @param onUsed whether the connection was idle before, and so may be stale */
-    SharedStream(Http2UpstreamConnection connection, boolean onUsed) {
+    Http2UpstreamStream(Http2UpstreamConnection connection, boolean onUsed) {
         this.connection = connection;
         this.onUsed = onUsed;
     }
