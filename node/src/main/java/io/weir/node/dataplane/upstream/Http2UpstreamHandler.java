@@ -41,11 +41,12 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
 
     /** @param secure whether the connection is over TLS */
     Http2UpstreamHandler(Http2UpstreamConnection owner, HeadScratch scratch, boolean secure) {
-        this(owner, scratch, secure, SharedWire.of(scratch));
+        this(owner, scratch, secure, Http2UpstreamCodec.of(scratch));
     }
 
-    private Http2UpstreamHandler(Http2UpstreamConnection owner, HeadScratch scratch, boolean secure, SharedWire wire) {
-        super(wire.decoder(), wire.encoder(), SharedWire.settings(), true);
+    private Http2UpstreamHandler(
+            Http2UpstreamConnection owner, HeadScratch scratch, boolean secure, Http2UpstreamCodec wire) {
+        super(wire.decoder(), wire.encoder(), Http2UpstreamCodec.settings(), true);
         this.owner = owner;
         this.scratch = scratch;
         this.secure = secure;
@@ -188,7 +189,7 @@ final class Http2UpstreamHandler extends Http2ConnectionHandler {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof Http2ConnectionPrefaceAndSettingsFrameWrittenEvent) {
-            int more = SharedWire.CONNECTION_WINDOW
+            int more = Http2UpstreamCodec.CONNECTION_WINDOW
                     - decoder().flowController().initialWindowSize(connection().connectionStream());
             decoder().flowController().incrementWindowSize(connection().connectionStream(), more);
         } else if (event instanceof io.netty.handler.ssl.SslCloseCompletionEvent) {

@@ -25,7 +25,7 @@ final class Http2UpstreamStream implements UpstreamStream {
     private final Http2UpstreamConnection connection;
     private final boolean onUsed;
     private final BodyReader body = new BodyReader();
-    private final StreamWindow window = new StreamWindow(SharedWire.STREAM_WINDOW);
+    private final StreamWindow window = new StreamWindow(Http2UpstreamCodec.STREAM_WINDOW);
     private @Nullable AnswerSink sink;
     private @Nullable Http2Stream stream;
     private UpstreamFailure reason = UpstreamFailure.RESET;

@@ -27,7 +27,7 @@ import io.weir.node.dataplane.upstream.FrameBudget.BudgetedFrameReader;
  *
  * @param budget limits overhead frames
  */
-record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, FrameBudget budget) {
+record Http2UpstreamCodec(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, FrameBudget budget) {
     /** Response bytes that an endpoint may send ahead of the client: the memory cost of a slow client. */
     static final int STREAM_WINDOW = 128 * 1024;
 
@@ -36,7 +36,7 @@ record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder
 
     private static final int MAX_SMALL_CONTINUATIONS = 16;
 
-    static SharedWire of(HeadScratch scratch) {
+    static Http2UpstreamCodec of(HeadScratch scratch) {
         DefaultHttp2Connection connection = new DefaultHttp2Connection(false, 0);
         // A stalled stream blocks only its own window, not the connection's.
         connection
@@ -56,7 +56,7 @@ record SharedWire(Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder
                 new BudgetedFrameReader(new DefaultHttp2FrameReader(heads, MAX_SMALL_CONTINUATIONS), budget);
         Http2ConnectionDecoder decoder = new DefaultHttp2ConnectionDecoder(
                 connection, encoder, reader, Http2PromisedRequestVerifier.ALWAYS_VERIFY, true, true, false);
-        return new SharedWire(decoder, encoder, budget);
+        return new Http2UpstreamCodec(decoder, encoder, budget);
     }
 
     static Http2Settings settings() {
