@@ -6,7 +6,7 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
-import io.weir.node.dataplane.upstream.UpstreamConnection.Http1Connector;
+import io.weir.node.dataplane.upstream.Http1UpstreamConnection.Http1Connector;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
 import io.weir.node.dataplane.upstream.WaitingLine.PendingAcquire;
@@ -50,7 +50,7 @@ final class EndpointPool {
             update(EndpointSettings.of(upstream, target));
         }
         updateTls();
-        UpstreamConnection connection = idle.take();
+        Http1UpstreamConnection connection = idle.take();
         Http2UpstreamConnection roomy = connection == null ? shared.withRoom() : null;
         if (connection != null) {
             taker.onConnection(connection);
@@ -136,12 +136,12 @@ final class EndpointPool {
             new NegotiatingConnector(this, loop, scratch, now, context).begin();
         } else {
             begun();
-            UpstreamConnection connection = new UpstreamConnection(this, scratch, secured, context);
+            Http1UpstreamConnection connection = new Http1UpstreamConnection(this, scratch, secured, context);
             Http1Connector.begin(this, loop, now, connection, wait);
         }
     }
 
-    void opened(UpstreamConnection connection, PendingAcquire wait) {
+    void opened(Http1UpstreamConnection connection, PendingAcquire wait) {
         if (wait.isWanted()) {
             wait.taker().onConnection(connection);
         } else {
@@ -149,7 +149,7 @@ final class EndpointPool {
         }
     }
 
-    void secured(UpstreamConnection connection, boolean resumed, PendingAcquire wait) {
+    void secured(Http1UpstreamConnection connection, boolean resumed, PendingAcquire wait) {
         secured(resumed);
         opened(connection, wait);
     }
@@ -159,7 +159,7 @@ final class EndpointPool {
     }
 
     /** The endpoint has chosen HTTP/1.1. */
-    void opened(UpstreamConnection connection) {
+    void opened(Http1UpstreamConnection connection) {
         sharing = false;
         List<PendingAcquire> waits = shared.openingEnded();
         int first = 0;
@@ -205,7 +205,7 @@ final class EndpointPool {
 
     /** Returns a reusable connection to the pool. */
     @SuppressWarnings("ReferenceEquality") // as in followTls
-    void release(UpstreamConnection connection) {
+    void release(Http1UpstreamConnection connection) {
         updateTls();
         if (connection.sslContext() != madeWith) {
             connection.close();
@@ -272,11 +272,11 @@ final class EndpointPool {
     }
 
     /** Limits the time a closing connection may take to flush. */
-    void closesSoon(UpstreamConnection connection) {
+    void closesSoon(Http1UpstreamConnection connection) {
         idle.closesSoon(connection);
     }
 
-    void closed(UpstreamConnection connection) {
+    void closed(Http1UpstreamConnection connection) {
         idle.closed(connection);
         gone();
     }
@@ -334,7 +334,7 @@ final class EndpointPool {
         private static final long CLOSING_NANOS = 2_000_000_000L;
 
         private final LoopTimer timer;
-        private final ArrayDeque<UpstreamConnection> idle = new ArrayDeque<>();
+        private final ArrayDeque<Http1UpstreamConnection> idle = new ArrayDeque<>();
 
         IdleConnections(LoopTimer timer) {
             this.timer = timer;
@@ -342,8 +342,8 @@ final class EndpointPool {
 
         /** Null if none is still open. */
         @Nullable
-        UpstreamConnection take() {
-            UpstreamConnection connection = idle.pollLast();
+        Http1UpstreamConnection take() {
+            Http1UpstreamConnection connection = idle.pollLast();
             while (connection != null && !connection.isOpen()) {
                 connection = idle.pollLast();
             }
@@ -354,13 +354,13 @@ final class EndpointPool {
         }
 
         /** @param nanos the idle timeout */
-        void add(UpstreamConnection connection, long nanos) {
+        void add(Http1UpstreamConnection connection, long nanos) {
             idle.addLast(connection);
             timer.set(connection.idle(), System.nanoTime() + nanos);
         }
 
         void closeAll() {
-            UpstreamConnection old = take();
+            Http1UpstreamConnection old = take();
             while (old != null) {
                 old.close();
                 old = take();
@@ -369,7 +369,7 @@ final class EndpointPool {
 
         /** False: there is none. */
         boolean closeOldest() {
-            UpstreamConnection oldest = idle.pollFirst();
+            Http1UpstreamConnection oldest = idle.pollFirst();
             if (oldest != null) {
                 oldest.close();
             }
@@ -377,11 +377,11 @@ final class EndpointPool {
         }
 
         /** Limits the time a closing connection may take to flush. */
-        void closesSoon(UpstreamConnection connection) {
+        void closesSoon(Http1UpstreamConnection connection) {
             timer.set(connection.idle(), System.nanoTime() + CLOSING_NANOS);
         }
 
-        void closed(UpstreamConnection connection) {
+        void closed(Http1UpstreamConnection connection) {
             timer.remove(connection.idle());
             idle.removeFirstOccurrence(connection);
         }

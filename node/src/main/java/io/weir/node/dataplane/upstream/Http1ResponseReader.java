@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Http1ResponseReader {
     private static final int USUAL_HEAD = 4096;
 
-    private final UpstreamConnection connection;
+    private final Http1UpstreamConnection connection;
     private final HeadScratch scratch;
     private final BodyReader body = new BodyReader();
     private @Nullable AnswerSink sink;
@@ -23,7 +23,7 @@ final class Http1ResponseReader {
     private boolean keeps;
     private boolean tunnel;
 
-    Http1ResponseReader(UpstreamConnection connection, HeadScratch scratch) {
+    Http1ResponseReader(Http1UpstreamConnection connection, HeadScratch scratch) {
         this.connection = connection;
         this.scratch = scratch;
     }

@@ -118,7 +118,7 @@ final class NegotiatingConnector extends ChannelInboundHandlerAdapter {
         } else if (terms.protocol() == UpstreamProtocol.AUTO) {
             pool.secured(EndpointTls.isResumed(known, begunMillis));
             loop.timer().remove(clock);
-            UpstreamConnection connection = new UpstreamConnection(pool, scratch, known, context);
+            Http1UpstreamConnection connection = new Http1UpstreamConnection(pool, scratch, known, context);
             connection.opened(own.channel());
             own.pipeline().replace(this, null, connection);
             pool.opened(connection);

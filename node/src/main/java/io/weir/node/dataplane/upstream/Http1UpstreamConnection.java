@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * A pooled HTTP/1.1 upstream connection with one exchange at a time. {@link Http1ResponseReader} reads its responses. Confined to
  * its loop.
  */
-public final class UpstreamConnection extends ChannelInboundHandlerAdapter implements UpstreamStream {
+public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter implements UpstreamStream {
     private final EndpointPool pool;
     private final Http1ResponseReader answer;
     private final TimerEntry idle = new TimerEntry() {
@@ -54,7 +54,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     private boolean inputEnded;
 
     /** @param tls null for plaintext, as is {@code context} */
-    UpstreamConnection(
+    Http1UpstreamConnection(
             EndpointPool pool, HeadScratch scratch, @Nullable EndpointTls tls, @Nullable SslContext context) {
         this.pool = pool;
         this.answer = new Http1ResponseReader(this, scratch);
@@ -63,7 +63,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     }
 
     /** For an established TLS connection that negotiated HTTP/1.1. */
-    UpstreamConnection(EndpointPool pool, HeadScratch scratch, SslHandler ssl, @Nullable SslContext context) {
+    Http1UpstreamConnection(EndpointPool pool, HeadScratch scratch, SslHandler ssl, @Nullable SslContext context) {
         this(pool, scratch, (EndpointTls) null, context);
         this.ssl = ssl;
     }
@@ -284,13 +284,17 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
     static final class Http1Connector {
         private final EndpointPool pool;
         private final LoopContext loop;
-        private final UpstreamConnection connection;
+        private final Http1UpstreamConnection connection;
         private final PendingAcquire wait;
         private final long deadline;
         private final long begunMillis = System.currentTimeMillis();
 
         private Http1Connector(
-                EndpointPool pool, LoopContext loop, UpstreamConnection connection, PendingAcquire wait, int millis) {
+                EndpointPool pool,
+                LoopContext loop,
+                Http1UpstreamConnection connection,
+                PendingAcquire wait,
+                int millis) {
             this.pool = pool;
             this.loop = loop;
             this.connection = connection;
@@ -303,7 +307,7 @@ public final class UpstreamConnection extends ChannelInboundHandlerAdapter imple
                 EndpointPool pool,
                 LoopContext loop,
                 EndpointSettings terms,
-                UpstreamConnection connection,
+                Http1UpstreamConnection connection,
                 PendingAcquire wait) {
             Http1Connector opening = new Http1Connector(pool, loop, connection, wait, terms.connectMillis());
             ChannelFuture connecting = new Bootstrap()
