@@ -6,10 +6,10 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.LoopTimer;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
+import io.weir.node.dataplane.upstream.AcquireQueue.PendingAcquire;
 import io.weir.node.dataplane.upstream.Http1UpstreamConnection.Http1Connector;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
-import io.weir.node.dataplane.upstream.WaitingLine.PendingAcquire;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import java.util.ArrayDeque;
@@ -26,7 +26,7 @@ final class EndpointPool {
     private final EndpointConnectionLimit gate;
     private final IdleConnections idle;
     private final Http2ConnectionSet shared = new Http2ConnectionSet();
-    private final WaitingLine waiting;
+    private final AcquireQueue waiting;
     private final Handshakes handshakes;
     private @Nullable EndpointSettings settings;
     private @Nullable SslContext madeWith;
@@ -39,7 +39,7 @@ final class EndpointPool {
         this.gate = gate;
         this.idle = new IdleConnections(loop.timer());
         this.handshakes = new Handshakes(loop.recorder());
-        this.waiting = new WaitingLine(gate);
+        this.waiting = new AcquireQueue(gate);
         gate.join(this);
     }
 

@@ -24,8 +24,8 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.EndpointTls;
 import io.weir.node.dataplane.tls.TlsFailure;
+import io.weir.node.dataplane.upstream.AcquireQueue.PendingAcquire;
 import io.weir.node.dataplane.upstream.UpstreamPools.EndpointSettings;
-import io.weir.node.dataplane.upstream.WaitingLine.PendingAcquire;
 import io.weir.protocol.http.ParsedRequest;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.weir.node.dataplane.upstream;
 
-import io.weir.node.dataplane.upstream.WaitingLine.PendingAcquire;
+import io.weir.node.dataplane.upstream.AcquireQueue.PendingAcquire;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  * One loop's FIFO queue of requests for a connection to one endpoint. It starves if other loops hold all connections,
  * since no local exchange can then free one. Confined to its loop.
  */
-final class WaitingLine {
+final class AcquireQueue {
     private final EndpointConnectionLimit gate;
     private final ArrayDeque<PendingAcquire> waiting = new ArrayDeque<>();
     private boolean starving;
 
-    WaitingLine(EndpointConnectionLimit gate) {
+    AcquireQueue(EndpointConnectionLimit gate) {
         this.gate = gate;
     }
 
