@@ -5,10 +5,10 @@ import java.util.Set;
 
 /** Evaluates an access rule and determines whether a denial is due only to missing scopes. Immutable. */
 public final class AccessDecision {
-    private final Access access;
+    private final AccessCondition access;
 
     public AccessDecision(AccessRule rule) {
-        access = Access.of(rule);
+        access = AccessCondition.of(rule);
     }
 
     /** Only {@link Truth#YES} allows the request. {@link Truth#UNKNOWN}: more information about the caller might. */

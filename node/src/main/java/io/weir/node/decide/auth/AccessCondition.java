@@ -16,7 +16,7 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled condition of an {@link AccessRule}. Immutable. */
-interface Access {
+interface AccessCondition {
     Truth evaluate(Subject subject);
 
     /**
@@ -27,13 +27,13 @@ interface Access {
         return evaluate(subject) == Truth.YES ? Optional.of(Set.of()) : Optional.empty();
     }
 
-    static Access of(AccessRule rule) {
+    static AccessCondition of(AccessRule rule) {
         if (rule instanceof AccessRule.AllOf all) {
             return new AllAccess(each(all.items()));
         } else if (rule instanceof AccessRule.AnyOf any) {
             return new AnyAccess(each(any.items()));
         } else if (rule instanceof AccessRule.Not not) {
-            Access item = of(not.item());
+            AccessCondition item = of(not.item());
             return subject -> item.evaluate(subject).negated();
         } else if (rule instanceof AccessRule.Certificate certificate) {
             return new CertificateAccess(certificate);
@@ -48,7 +48,7 @@ interface Access {
     }
 
     /** Conditions on an unidentified caller evaluate to unknown. */
-    private static Access ofCaller(AccessRule rule) {
+    private static AccessCondition ofCaller(AccessRule rule) {
         if (rule instanceof AccessRule.Authenticated) {
             return subject -> subject.isAuthenticated() ? Truth.YES : Truth.UNKNOWN;
         } else if (rule instanceof AccessRule.Group group) {
@@ -65,22 +65,22 @@ interface Access {
         throw new IllegalStateException("unsupported condition " + rule);
     }
 
-    private static Access[] each(List<AccessRule> rules) {
-        return rules.stream().map(Access::of).toArray(Access[]::new);
+    private static AccessCondition[] each(List<AccessRule> rules) {
+        return rules.stream().map(AccessCondition::of).toArray(AccessCondition[]::new);
     }
 
     /** All conditions must hold. An empty list denies. */
-    final class AllAccess implements Access {
-        private final Access[] items;
+    final class AllAccess implements AccessCondition {
+        private final AccessCondition[] items;
 
-        AllAccess(Access[] items) {
+        AllAccess(AccessCondition[] items) {
             this.items = items;
         }
 
         @Override
         public Truth evaluate(Subject subject) {
             Truth truth = Truth.of(items.length > 0);
-            for (Access item : items) {
+            for (AccessCondition item : items) {
                 truth = truth.and(item.evaluate(subject));
                 if (truth == Truth.NO) {
                     break;
@@ -92,7 +92,7 @@ interface Access {
         @Override
         public Optional<Set<String>> scopes(Subject subject) {
             Set<String> all = new LinkedHashSet<>();
-            for (Access item : items) {
+            for (AccessCondition item : items) {
                 Optional<Set<String>> scopes = item.scopes(subject);
                 if (scopes.isEmpty()) {
                     return scopes;
@@ -104,17 +104,17 @@ interface Access {
     }
 
     /** At least one condition must hold. */
-    final class AnyAccess implements Access {
-        private final Access[] items;
+    final class AnyAccess implements AccessCondition {
+        private final AccessCondition[] items;
 
-        AnyAccess(Access[] items) {
+        AnyAccess(AccessCondition[] items) {
             this.items = items;
         }
 
         @Override
         public Truth evaluate(Subject subject) {
             Truth truth = Truth.NO;
-            for (Access item : items) {
+            for (AccessCondition item : items) {
                 truth = truth.or(item.evaluate(subject));
                 if (truth == Truth.YES) {
                     break;
@@ -128,7 +128,7 @@ interface Access {
         public Optional<Set<String>> scopes(Subject subject) {
             Optional<Set<String>> best = Optional.empty();
             long fewest = Long.MAX_VALUE;
-            for (Access item : items) {
+            for (AccessCondition item : items) {
                 Optional<Set<String>> scopes = item.scopes(subject);
                 if (scopes.isPresent()) {
                     long missing = scopes.get().stream()
@@ -148,7 +148,7 @@ interface Access {
      * Requires a client certificate that matches all configured patterns. Unknown if it is missing or its names are
      * unreadable. The result is cached per certificate.
      */
-    final class CertificateAccess implements Access {
+    final class CertificateAccess implements AccessCondition {
         private static final int MAX_REMEMBERED = 10_000;
 
         private final @Nullable String san;
@@ -200,7 +200,7 @@ interface Access {
      * Requires a claim, by name or nested path, to equal or contain the value. Numbers and booleans compare as text.
      * Unknown if the claim is missing or not a simple value.
      */
-    final class ClaimAccess implements Access {
+    final class ClaimAccess implements AccessCondition {
         private final String name;
         private final String[] path;
         private final String value;
@@ -246,7 +246,7 @@ interface Access {
     }
 
     /** Requires an expression to be true. */
-    final class ExpressionAccess implements Access {
+    final class ExpressionAccess implements AccessCondition {
         private final Expression expression;
 
         ExpressionAccess(Expression expression) {
@@ -261,7 +261,7 @@ interface Access {
     }
 
     /** Requires one of the methods. GET also permits HEAD, as in routes (RFC 9110 §9.3.2). */
-    final class MethodAccess implements Access {
+    final class MethodAccess implements AccessCondition {
         private final String[] methods;
 
         MethodAccess(AccessRule.Method rule) {
@@ -285,7 +285,7 @@ interface Access {
     }
 
     /** Requires a scope. */
-    final class ScopeAccess implements Access {
+    final class ScopeAccess implements AccessCondition {
         private final String scope;
         private final Optional<Set<String>> itself;
 
