@@ -183,7 +183,7 @@ interface AccessCondition {
             if (san == null) {
                 return Truth.YES;
             }
-            Optional<List<String>> names = CertificateNames.alternatives(certificate);
+            Optional<List<String>> names = ClientCertificateNames.alternatives(certificate);
             if (names.isEmpty()) {
                 return Truth.UNKNOWN;
             }

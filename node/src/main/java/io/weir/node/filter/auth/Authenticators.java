@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.CertificateNames;
+import io.weir.node.decide.auth.ClientCertificateNames;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.FilterContext;
@@ -72,7 +72,7 @@ final class Authenticators {
             for (Consumer consumer : consumers.all()) {
                 Result known = new Result.ValidCredential(consumers.named(consumer.name(), "mtls"));
                 for (String certificate : consumer.certificates()) {
-                    this.consumers.put(CertificateNames.declared(by, certificate), known);
+                    this.consumers.put(ClientCertificateNames.declared(by, certificate), known);
                 }
             }
             if (by == Credential.By.SUBJECT_CN) {
@@ -100,7 +100,7 @@ final class Authenticators {
 
         private Result whose(X509Certificate certificate) {
             Set<Result> found = new HashSet<>();
-            for (String name : CertificateNames.of(by, certificate)) {
+            for (String name : ClientCertificateNames.of(by, certificate)) {
                 Result known = consumers.get(name);
                 if (known != null) {
                     found.add(known);

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.expression.Expression;
 import io.weir.config.expression.Variables;
 import io.weir.node.decide.auth.AccessDecision;
-import io.weir.node.decide.auth.CertificateNames;
+import io.weir.node.decide.auth.ClientCertificateNames;
 import io.weir.node.decide.auth.Glob;
 import io.weir.node.decide.auth.Subject;
 import io.weir.node.decide.auth.Truth;
@@ -214,7 +214,7 @@ public final class AuthorizeFilter implements Filter {
         private static @Nullable Object ofCertificate(String variable, X509Certificate certificate) {
             return switch (variable) {
                 case Variables.CERTIFICATE_NAMES ->
-                    CertificateNames.alternatives(certificate).orElse(null);
+                    ClientCertificateNames.alternatives(certificate).orElse(null);
                 case Variables.CERTIFICATE_SUBJECT ->
                     certificate.getSubjectX500Principal().getName();
                 case Variables.CERTIFICATE_ISSUER ->

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Consumer;
 import io.weir.config.model.Credential;
-import io.weir.node.decide.auth.CertificateNames;
+import io.weir.node.decide.auth.ClientCertificateNames;
 import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.filter.auth.Authenticators.MtlsAuthenticator;
 import io.weir.node.state.Revocations;
@@ -107,7 +107,7 @@ final class MtlsAuthenticatorTest {
     }
 
     private static String fingerprint() {
-        String hex = CertificateNames.of(Credential.By.FINGERPRINT, CERTIFICATE.leaf())
+        String hex = ClientCertificateNames.of(Credential.By.FINGERPRINT, CERTIFICATE.leaf())
                 .get(0);
         return String.join(":", hex.toUpperCase(Locale.ROOT).split("(?<=\\G..)"));
     }

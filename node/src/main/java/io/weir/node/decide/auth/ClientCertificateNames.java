@@ -16,7 +16,7 @@ import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
 /** Extracts and normalizes the names in a client certificate, for comparison. */
-public final class CertificateNames {
+public final class ClientCertificateNames {
     /** Kinds of subject alternative names (RFC 5280 §4.2.1.6). */
     private static final int EMAIL = 1;
 
@@ -27,7 +27,7 @@ public final class CertificateNames {
     /** The subjectAltName OID. */
     private static final String ALTERNATIVES = "2.5.29.17";
 
-    private CertificateNames() {}
+    private ClientCertificateNames() {}
 
     /** Normalizes a configured name. An invalid one is left as is and never matches. */
     public static String declared(By by, String text) {
