@@ -9,7 +9,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
-import io.weir.protocol.http.value.FieldTexts;
+import io.weir.protocol.http.value.HeaderValueEncoder;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -121,7 +121,10 @@ final class ForwardAuthenticator implements Authenticator {
         for (String name : policy.responseFields()) {
             String value = first(reply, name);
             if (value != null) {
-                lines.append(name).append(": ").append(FieldTexts.value(value)).append("\r\n");
+                lines.append(name)
+                        .append(": ")
+                        .append(HeaderValueEncoder.value(value))
+                        .append("\r\n");
             }
         }
         if (!lines.isEmpty()) {

@@ -8,7 +8,7 @@ import io.weir.config.model.Policy;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Identity;
 import io.weir.protocol.http.HeaderName;
-import io.weir.protocol.http.value.FieldTexts;
+import io.weir.protocol.http.value.HeaderValueEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,12 +54,12 @@ public final class IdentityHeaders {
     /** The encoded header lines that backends receive for a consumer. */
     static byte[] lines(ConsumerPlan consumer) {
         StringBuilder lines = new StringBuilder();
-        append(lines, ALWAYS.get(0), FieldTexts.value(consumer.name()));
+        append(lines, ALWAYS.get(0), HeaderValueEncoder.value(consumer.name()));
         if (!consumer.groups().isEmpty()) {
-            append(lines, ALWAYS.get(1), FieldTexts.list(consumer.groups()));
+            append(lines, ALWAYS.get(1), HeaderValueEncoder.list(consumer.groups()));
         }
         if (!consumer.plan().isEmpty()) {
-            append(lines, ALWAYS.get(2), FieldTexts.value(consumer.plan()));
+            append(lines, ALWAYS.get(2), HeaderValueEncoder.value(consumer.plan()));
         }
         return lines.toString().getBytes(StandardCharsets.US_ASCII);
     }
@@ -113,10 +113,10 @@ public final class IdentityHeaders {
                 return claim(identity.claims().get(claim.name()));
             }
             return switch (((Part.Known) part).source()) {
-                case NAME -> FieldTexts.value(identity.consumer().name());
-                case GROUPS -> FieldTexts.list(identity.consumer().groups());
-                case PLAN -> FieldTexts.value(identity.consumer().plan());
-                case SCOPE -> FieldTexts.value(String.join(" ", identity.scopes()));
+                case NAME -> HeaderValueEncoder.value(identity.consumer().name());
+                case GROUPS -> HeaderValueEncoder.list(identity.consumer().groups());
+                case PLAN -> HeaderValueEncoder.value(identity.consumer().plan());
+                case SCOPE -> HeaderValueEncoder.value(String.join(" ", identity.scopes()));
             };
         }
 
@@ -125,10 +125,11 @@ public final class IdentityHeaders {
             if (value instanceof Collection<?> values) {
                 boolean plain = values.stream().allMatch(IdentityHeaderTemplates::isPlain);
                 return plain
-                        ? FieldTexts.list(values.stream().map(String::valueOf).toList())
+                        ? HeaderValueEncoder.list(
+                                values.stream().map(String::valueOf).toList())
                         : "";
             }
-            return isPlain(value) ? FieldTexts.value(String.valueOf(value)) : "";
+            return isPlain(value) ? HeaderValueEncoder.value(String.valueOf(value)) : "";
         }
 
         private static boolean isPlain(@Nullable Object value) {

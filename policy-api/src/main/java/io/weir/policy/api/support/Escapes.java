@@ -1,6 +1,6 @@
 package io.weir.policy.api.support;
 
-import io.weir.protocol.http.value.FieldTexts;
+import io.weir.protocol.http.value.HeaderValueEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +47,7 @@ public final class Escapes {
 
     /**
      * Encodes a header value. Visible ASCII, spaces and tabs pass unchanged; a value with non-ASCII bytes is encoded
-     * with {@link FieldTexts}. Null if it contains a control character.
+     * with {@link HeaderValueEncoder}. Null if it contains a control character.
      */
     public static @Nullable String field(String bytes) {
         boolean plain = true;
@@ -58,7 +58,7 @@ public final class Escapes {
             }
             plain &= c < 0x7f;
         }
-        return plain ? bytes : FieldTexts.value(text(bytes));
+        return plain ? bytes : HeaderValueEncoder.value(text(bytes));
     }
 
     /**

@@ -7,8 +7,8 @@ import java.util.Collection;
  * Encodes untrusted values (a token's subject, a claim) as a single header value. Control characters, {@code %} and
  * non-ASCII characters are percent-encoded as UTF-8.
  */
-public final class FieldTexts {
-    private FieldTexts() {}
+public final class HeaderValueEncoder {
+    private HeaderValueEncoder() {}
 
     public static String value(String text) {
         return encoded(text, '%');
