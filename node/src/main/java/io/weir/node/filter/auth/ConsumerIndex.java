@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth;
 
 import io.weir.config.model.Consumer;
-import io.weir.node.decide.auth.KeyIndex;
+import io.weir.node.decide.auth.ApiKeyIndex;
 import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.state.Revocations;
 import io.weir.policy.api.ConsumerPlan;
@@ -37,7 +37,7 @@ public final class ConsumerIndex {
     private final List<Consumer> all;
     private final Map<String, ConsumerPlan> plans = new HashMap<>();
     private final Map<Consumer.TokenSubject, ConsumerPlan> bySubject = new HashMap<>();
-    private final KeyIndex index;
+    private final ApiKeyIndex index;
     private final Key[] keys;
 
     /** @param result returned when the key matches */
@@ -61,7 +61,7 @@ public final class ConsumerIndex {
         this.revocations = revocations;
         all = List.copyOf(consumers);
         List<Key> found = new ArrayList<>();
-        List<KeyIndex.Entry> entries = new ArrayList<>();
+        List<ApiKeyIndex.Entry> entries = new ArrayList<>();
         for (Consumer consumer : all) {
             ConsumerPlan plan = ConsumerPlan.declared(
                     consumer.name(),
@@ -71,11 +71,11 @@ public final class ConsumerIndex {
             consumer.tokens().forEach(subject -> bySubject.put(subject, plan));
             Identity identity = identity(plan, API_KEY);
             for (Consumer.ApiKey key : consumer.apiKeys()) {
-                entries.add(new KeyIndex.Entry(key.sha256(), found.size()));
+                entries.add(new ApiKeyIndex.Entry(key.sha256(), found.size()));
                 found.add(key(key, identity, revocations));
             }
         }
-        index = new KeyIndex(entries);
+        index = new ApiKeyIndex(entries);
         keys = found.toArray(Key[]::new);
     }
 
@@ -137,7 +137,7 @@ public final class ConsumerIndex {
             return Result.WRONG;
         }
         int found = find(buffer, start, end);
-        if (found == KeyIndex.NOT_FOUND) {
+        if (found == ApiKeyIndex.NOT_FOUND) {
             return UNKNOWN;
         }
         Key key = keys[found];
@@ -161,7 +161,7 @@ public final class ConsumerIndex {
         byte[] key = encoded ? SCRATCH.get().key : buffer;
         int from = encoded ? 0 : start;
         int to = encoded ? QueryBytes.decode(buffer, start, end, key) : end;
-        return to >= from && to - from <= MAX_KEY_LENGTH && find(key, from, to) != KeyIndex.NOT_FOUND;
+        return to >= from && to - from <= MAX_KEY_LENGTH && find(key, from, to) != ApiKeyIndex.NOT_FOUND;
     }
 
     /** Like {@link #byKey} for a percent-encoded key from a query. */

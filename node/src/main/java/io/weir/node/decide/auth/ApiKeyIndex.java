@@ -9,7 +9,7 @@ import java.util.List;
  * Maps an API key's SHA-256 to its consumer. An attacker cannot control the hash of a guess, so lookup time reveals
  * nothing about stored keys. Immutable; lookups do not allocate.
  */
-public final class KeyIndex {
+public final class ApiKeyIndex {
     /** No consumer has the key. */
     public static final int NOT_FOUND = -1;
 
@@ -21,7 +21,7 @@ public final class KeyIndex {
     /** @param owner the non-negative value that {@link #find} returns */
     public record Entry(String sha256Hex, int owner) {}
 
-    public KeyIndex(List<Entry> entries) {
+    public ApiKeyIndex(List<Entry> entries) {
         int size = Integer.highestOneBit(entries.size() + 1) * 4;
         hashes = new byte[size][];
         Arrays.fill(hashes, FREE);
