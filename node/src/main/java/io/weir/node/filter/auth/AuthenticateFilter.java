@@ -2,8 +2,8 @@ package io.weir.node.filter.auth;
 
 import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.Requirement;
-import io.weir.node.decide.auth.Need;
-import io.weir.node.decide.auth.Need.State;
+import io.weir.node.decide.auth.CredentialRequirement;
+import io.weir.node.decide.auth.CredentialRequirement.State;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
@@ -46,7 +46,7 @@ public final class AuthenticateFilter implements Filter {
     private final Authenticator[] strippers;
 
     private final boolean forwards;
-    private final Need need;
+    private final CredentialRequirement need;
     private final IdentityHeaderTemplates forwarded;
     private final Revocations revocations;
     private final Freshness freshness;
@@ -56,7 +56,7 @@ public final class AuthenticateFilter implements Filter {
     private AuthenticateFilter(
             List<Authenticator> authenticators,
             List<Authenticator> strippers,
-            Need need,
+            CredentialRequirement need,
             IdentityHeaderTemplates forwarded,
             Revocations revocations,
             FailedLoginLimiter guesses) {
@@ -85,7 +85,7 @@ public final class AuthenticateFilter implements Filter {
         FailedLoginLimiter guesses = state.guesses(policy.guessing());
         CredentialStripper stripping = new CredentialStripper(policy.forwardCredentials());
         AuthenticatorContext parts = new AuthenticatorContext(consumers, ports, state, stripping, guesses);
-        Need need = need(policy.requirement(), parts, authenticators);
+        CredentialRequirement need = need(policy.requirement(), parts, authenticators);
         List<Authenticator> strippers = new ArrayList<>();
         if (policy.forwardCredentials()) {
             need(
@@ -97,17 +97,19 @@ public final class AuthenticateFilter implements Filter {
         return new AuthenticateFilter(authenticators, strippers, need, forwarded, ports.revocations(), guesses);
     }
 
-    private static Need need(Requirement requirement, AuthenticatorContext parts, List<Authenticator> made) {
+    private static CredentialRequirement need(
+            Requirement requirement, AuthenticatorContext parts, List<Authenticator> made) {
         if (requirement instanceof Requirement.One one) {
             made.add(Authenticators.of(one.credential(), parts));
-            return new Need.One(made.size() - 1);
+            return new CredentialRequirement.One(made.size() - 1);
         }
         return requirement instanceof Requirement.AnyOf any
-                ? new Need.AnyOf(needs(any.items(), parts, made))
-                : new Need.AllOf(needs(((Requirement.AllOf) requirement).items(), parts, made));
+                ? new CredentialRequirement.AnyOf(needs(any.items(), parts, made))
+                : new CredentialRequirement.AllOf(needs(((Requirement.AllOf) requirement).items(), parts, made));
     }
 
-    private static List<Need> needs(List<Requirement> items, AuthenticatorContext parts, List<Authenticator> made) {
+    private static List<CredentialRequirement> needs(
+            List<Requirement> items, AuthenticatorContext parts, List<Authenticator> made) {
         return items.stream().map(item -> need(item, parts, made)).toList();
     }
 
@@ -174,7 +176,7 @@ public final class AuthenticateFilter implements Filter {
         return guesses;
     }
 
-    Outcome conclude(FilterContext exchange, Need needed, Result[] results, State[] standings) {
+    Outcome conclude(FilterContext exchange, CredentialRequirement needed, Result[] results, State[] standings) {
         if (needed.state(standings) != State.MET) {
             if (isUndecided(results)) {
                 exchange.deny(UNAVAILABLE);
@@ -200,7 +202,7 @@ public final class AuthenticateFilter implements Filter {
         return Outcome.CONTINUE;
     }
 
-    private Outcome reject(FilterContext exchange, Need needed, Result[] results, State[] standings) {
+    private Outcome reject(FilterContext exchange, CredentialRequirement needed, Result[] results, State[] standings) {
         for (int i = 0; i < results.length; i++) {
             LoginEndpoints pages = authenticators[i].login();
             if (pages != null && results[i] instanceof Result.UnknownSubject) {
@@ -225,7 +227,8 @@ public final class AuthenticateFilter implements Filter {
      * @return null if there is no such login or the request is not a browser navigation
      */
     @Nullable
-    Outcome beginLogin(FilterContext exchange, Need needed, Result[] results, State[] standings, int end) {
+    Outcome beginLogin(
+            FilterContext exchange, CredentialRequirement needed, Result[] results, State[] standings, int end) {
         if (logins.length == 0 || !LoginEndpoints.isNavigation(exchange.head())) {
             return null;
         }
@@ -252,7 +255,7 @@ public final class AuthenticateFilter implements Filter {
     }
 
     /** Whether adding this credential could satisfy the requirement. */
-    private static boolean couldSatisfy(int credential, Need needed, State[] standings) {
+    private static boolean couldSatisfy(int credential, CredentialRequirement needed, State[] standings) {
         State[] with = standings.clone();
         with[credential] = State.MET;
         return needed.state(with) != State.UNMET;

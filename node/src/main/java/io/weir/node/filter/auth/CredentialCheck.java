@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.decide.auth.Need;
-import io.weir.node.decide.auth.Need.State;
+import io.weir.node.decide.auth.CredentialRequirement;
+import io.weir.node.decide.auth.CredentialRequirement.State;
 import io.weir.node.filter.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter.Outcome;
@@ -14,14 +14,18 @@ final class CredentialCheck implements Authenticator.AuthCallback {
     private final AuthenticateFilter filter;
     private final FilterContext exchange;
     private final Authenticator[] authenticators;
-    private final Need need;
+    private final CredentialRequirement need;
     private final Authenticator.Result[] results;
     private final State[] standings;
     private int next;
     private boolean wrong;
     private boolean waits;
 
-    CredentialCheck(AuthenticateFilter filter, FilterContext exchange, Authenticator[] authenticators, Need need) {
+    CredentialCheck(
+            AuthenticateFilter filter,
+            FilterContext exchange,
+            Authenticator[] authenticators,
+            CredentialRequirement need) {
         this.filter = filter;
         this.exchange = exchange;
         this.authenticators = authenticators;

@@ -7,7 +7,7 @@ import java.util.function.IntConsumer;
  * An and/or tree of required credentials. They are numbered from 0 in tree order, which is also the evaluation order.
  * Immutable.
  */
-public sealed interface Need {
+public sealed interface CredentialRequirement {
     /** The evaluation state of a credential or subtree. */
     enum State {
         /** Not evaluated yet. */
@@ -27,7 +27,7 @@ public sealed interface Need {
     /** The number of the last credential. */
     int last();
 
-    record One(int credential) implements Need {
+    record One(int credential) implements CredentialRequirement {
         @Override
         public State state(State[] credentials) {
             return credentials[credential];
@@ -50,7 +50,7 @@ public sealed interface Need {
     }
 
     /** One of the parts; the first that is met counts. */
-    record AnyOf(List<Need> parts) implements Need {
+    record AnyOf(List<CredentialRequirement> parts) implements CredentialRequirement {
         public AnyOf {
             parts = List.copyOf(parts);
         }
@@ -75,7 +75,7 @@ public sealed interface Need {
 
         @Override
         public void identities(State[] credentials, IntConsumer taker) {
-            for (Need part : parts) {
+            for (CredentialRequirement part : parts) {
                 if (part.state(credentials) == State.MET) {
                     part.identities(credentials, taker);
                     return;
@@ -90,7 +90,7 @@ public sealed interface Need {
     }
 
     /** All of the parts. */
-    record AllOf(List<Need> parts) implements Need {
+    record AllOf(List<CredentialRequirement> parts) implements CredentialRequirement {
         public AllOf {
             parts = List.copyOf(parts);
         }
@@ -125,9 +125,9 @@ public sealed interface Need {
     }
 
     /** @param decides the state with which an earlier part short-circuits the result */
-    private static boolean part(List<Need> parts, int credential, State[] credentials, State decides) {
+    private static boolean part(List<CredentialRequirement> parts, int credential, State[] credentials, State decides) {
         for (int i = 0; i < parts.size(); i++) {
-            Need part = parts.get(i);
+            CredentialRequirement part = parts.get(i);
             if (credential <= part.last()) {
                 return part.needs(credential, credentials);
             }

@@ -2,10 +2,10 @@ package io.weir.node.decide.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.auth.Need.AllOf;
-import io.weir.node.decide.auth.Need.AnyOf;
-import io.weir.node.decide.auth.Need.One;
-import io.weir.node.decide.auth.Need.State;
+import io.weir.node.decide.auth.CredentialRequirement.AllOf;
+import io.weir.node.decide.auth.CredentialRequirement.AnyOf;
+import io.weir.node.decide.auth.CredentialRequirement.One;
+import io.weir.node.decide.auth.CredentialRequirement.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class NeedTest {
-    private static final Map<String, Need> NEEDS = Map.of(
+final class CredentialRequirementTest {
+    private static final Map<String, CredentialRequirement> NEEDS = Map.of(
             "0", new One(0),
             "0|1", new AnyOf(List.of(new One(0), new One(1))),
             "0&1", new AllOf(List.of(new One(0), new One(1))),
@@ -44,8 +44,9 @@ final class NeedTest {
         "0&(1|2), +--, UNMET, '',  none of the second",
     })
     void whatIsNeeded(String need, String standings, State expected, String identities, String reason) {
-        State[] known = standings.chars().mapToObj(NeedTest::standing).toArray(State[]::new);
-        Need tree = Objects.requireNonNull(NEEDS.get(need));
+        State[] known =
+                standings.chars().mapToObj(CredentialRequirementTest::standing).toArray(State[]::new);
+        CredentialRequirement tree = Objects.requireNonNull(NEEDS.get(need));
         assertThat(tree.state(known)).as(reason).isEqualTo(expected);
         if (expected == State.MET) {
             List<String> taken = new ArrayList<>();
@@ -59,7 +60,7 @@ final class NeedTest {
         for (long seed = 0; seed < 2000; seed++) {
             Random random = new Random(seed);
             int[] count = {0};
-            Need need = random(random, count, 3);
+            CredentialRequirement need = random(random, count, 3);
             State[] truth = new State[count[0]];
             State[] seen = new State[count[0]];
             for (int i = 0; i < truth.length; i++) {
@@ -76,11 +77,11 @@ final class NeedTest {
         }
     }
 
-    private static Need random(Random random, int[] count, int depth) {
+    private static CredentialRequirement random(Random random, int[] count, int depth) {
         if (depth == 0 || random.nextInt(3) == 0) {
             return new One(count[0]++);
         }
-        List<Need> parts = new ArrayList<>();
+        List<CredentialRequirement> parts = new ArrayList<>();
         for (int i = random.nextInt(3); i >= 0; i--) {
             parts.add(random(random, count, depth - 1));
         }
