@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
 import io.weir.node.decide.auth.Glob;
-import io.weir.node.decide.auth.SessionTerms;
+import io.weir.node.decide.auth.SessionTimeouts;
 import io.weir.node.state.Sealing;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
@@ -50,7 +50,7 @@ public final class Sessions {
     private static final int MAX_LENGTH = MAX_PARTS * MAX_PART_LENGTH;
 
     private final Sealing sealing;
-    private final SessionTerms terms;
+    private final SessionTimeouts terms;
     private final TokenClock clock;
     private final long refreshSeconds;
     private final ProviderSessions provider;
@@ -68,7 +68,7 @@ public final class Sessions {
     Sessions(Credential.Oidc policy, Sealing sealing, TokenClock clock) {
         this.sealing = sealing;
         this.clock = clock;
-        this.terms = new SessionTerms(
+        this.terms = new SessionTimeouts(
                 policy.session().lifetime().toSeconds(), policy.session().idle().toSeconds());
         this.refreshSeconds =
                 policy.session().refresh().map(Duration::toSeconds).orElse(Long.MAX_VALUE);

@@ -6,7 +6,7 @@ package io.weir.node.decide.auth;
  * @param lifetimeSeconds since login
  * @param idleSeconds since the last activity recorded in the cookie
  */
-public record SessionTerms(long lifetimeSeconds, long idleSeconds) {
+public record SessionTimeouts(long lifetimeSeconds, long idleSeconds) {
     /** When the session expires. */
     public long end(long started, long seen) {
         return Math.min(started + lifetimeSeconds, seen + idleSeconds);
