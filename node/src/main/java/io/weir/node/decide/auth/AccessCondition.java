@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled condition of an {@link AccessRule}. Immutable. */
 interface AccessCondition {
-    Truth evaluate(Subject subject);
+    Truth evaluate(AccessSubject subject);
 
     /**
      * For a denied caller, the scopes that would satisfy the condition, all else unchanged (RFC 6750 §3.1). An empty
      * set means that scopes do not matter; an empty optional, that none would help.
      */
-    default Optional<Set<String>> scopes(Subject subject) {
+    default Optional<Set<String>> scopes(AccessSubject subject) {
         return evaluate(subject) == Truth.YES ? Optional.of(Set.of()) : Optional.empty();
     }
 
@@ -78,7 +78,7 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(Subject subject) {
+        public Truth evaluate(AccessSubject subject) {
             Truth truth = Truth.of(items.length > 0);
             for (AccessCondition item : items) {
                 truth = truth.and(item.evaluate(subject));
@@ -90,7 +90,7 @@ interface AccessCondition {
         }
 
         @Override
-        public Optional<Set<String>> scopes(Subject subject) {
+        public Optional<Set<String>> scopes(AccessSubject subject) {
             Set<String> all = new LinkedHashSet<>();
             for (AccessCondition item : items) {
                 Optional<Set<String>> scopes = item.scopes(subject);
@@ -112,7 +112,7 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(Subject subject) {
+        public Truth evaluate(AccessSubject subject) {
             Truth truth = Truth.NO;
             for (AccessCondition item : items) {
                 truth = truth.or(item.evaluate(subject));
@@ -125,7 +125,7 @@ interface AccessCondition {
 
         /** Picks the alternative that needs the fewest additional scopes. */
         @Override
-        public Optional<Set<String>> scopes(Subject subject) {
+        public Optional<Set<String>> scopes(AccessSubject subject) {
             Optional<Set<String>> best = Optional.empty();
             long fewest = Long.MAX_VALUE;
             for (AccessCondition item : items) {
@@ -164,7 +164,7 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(Subject caller) {
+        public Truth evaluate(AccessSubject caller) {
             X509Certificate certificate = caller.certificate();
             return certificate == null ? Truth.UNKNOWN : read.get(certificate, this::compare);
         }
@@ -212,12 +212,12 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(Subject subject) {
+        public Truth evaluate(AccessSubject subject) {
             Object claim = subject.claim(name);
             return compare(claim == null && path.length > 1 ? resolvePath(subject) : claim);
         }
 
-        private @Nullable Object resolvePath(Subject subject) {
+        private @Nullable Object resolvePath(AccessSubject subject) {
             Object found = subject.claim(path[0]);
             for (int i = 1; i < path.length; i++) {
                 found = found instanceof Map<?, ?> map ? map.get(path[i]) : null;
@@ -254,7 +254,7 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(Subject subject) {
+        public Truth evaluate(AccessSubject subject) {
             Optional<Boolean> holds = expression.evaluate(subject);
             return holds.isPresent() ? Truth.of(holds.get()) : Truth.UNKNOWN;
         }
@@ -273,7 +273,7 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(Subject subject) {
+        public Truth evaluate(AccessSubject subject) {
             String method = subject.method();
             for (String one : methods) {
                 if (one.equals(method)) {
@@ -295,12 +295,12 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(Subject subject) {
+        public Truth evaluate(AccessSubject subject) {
             return subject.isKnown() ? Truth.of(subject.hasScope(scope)) : Truth.UNKNOWN;
         }
 
         @Override
-        public Optional<Set<String>> scopes(Subject subject) {
+        public Optional<Set<String>> scopes(AccessSubject subject) {
             return itself;
         }
     }

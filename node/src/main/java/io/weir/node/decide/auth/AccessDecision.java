@@ -12,12 +12,12 @@ public final class AccessDecision {
     }
 
     /** Only {@link Truth#YES} allows the request. {@link Truth#UNKNOWN}: more information about the caller might. */
-    public Truth decide(Subject subject) {
+    public Truth decide(AccessSubject subject) {
         return access.evaluate(subject);
     }
 
     /** The scopes that would admit a denied caller (RFC 6750 §3.1); empty if none would help. */
-    public Set<String> neededScopes(Subject subject) {
+    public Set<String> neededScopes(AccessSubject subject) {
         return access.scopes(subject).orElse(Set.of());
     }
 }

@@ -3,9 +3,9 @@ package io.weir.node.filter.auth;
 import io.weir.config.expression.Expression;
 import io.weir.config.expression.Variables;
 import io.weir.node.decide.auth.AccessDecision;
+import io.weir.node.decide.auth.AccessSubject;
 import io.weir.node.decide.auth.ClientCertificateNames;
 import io.weir.node.decide.auth.Glob;
-import io.weir.node.decide.auth.Subject;
 import io.weir.node.decide.auth.Truth;
 import io.weir.node.filter.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.policy.api.ClientTls;
@@ -96,7 +96,7 @@ public final class AuthorizeFilter implements Filter {
     }
 
     /** A request, as access rules see it. Only on the exchange's loop, while a filter runs. */
-    static final class RequestSubject implements Subject {
+    static final class RequestSubject implements AccessSubject {
         private final FilterContext exchange;
         private final @Nullable Identity identity;
         private final HeaderName[] hidden;

@@ -17,7 +17,7 @@ record TestSubject(
         String plan,
         String method,
         @Nullable X509Certificate certificate)
-        implements Subject {
+        implements AccessSubject {
     static final TestSubject NOBODY = new TestSubject(false, Set.of(), Set.of(), Map.of(), "", "", "GET", null);
 
     static TestSubject acme() {

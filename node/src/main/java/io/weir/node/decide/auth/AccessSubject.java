@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /** The request and caller attributes that access rules test. Expressions look up others by name. */
-public interface Subject extends Expression.Values {
+public interface AccessSubject extends Expression.Values {
     /** Whether the caller has an identity, from a credential or an anonymous policy. */
     boolean isKnown();
 
