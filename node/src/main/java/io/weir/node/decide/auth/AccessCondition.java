@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled condition of an {@link AccessRule}. Immutable. */
 interface AccessCondition {
-    Truth evaluate(AccessSubject subject);
+    Ternary evaluate(AccessSubject subject);
 
     /**
      * For a denied caller, the scopes that would satisfy the condition, all else unchanged (RFC 6750 §3.1). An empty
      * set means that scopes do not matter; an empty optional, that none would help.
      */
     default Optional<Set<String>> scopes(AccessSubject subject) {
-        return evaluate(subject) == Truth.YES ? Optional.of(Set.of()) : Optional.empty();
+        return evaluate(subject) == Ternary.YES ? Optional.of(Set.of()) : Optional.empty();
     }
 
     static AccessCondition of(AccessRule rule) {
@@ -40,7 +40,7 @@ interface AccessCondition {
         } else if (rule instanceof AccessRule.Method method) {
             return new MethodAccess(method);
         } else if (rule instanceof AccessRule.Anyone) {
-            return subject -> Truth.YES;
+            return subject -> Ternary.YES;
         } else if (rule instanceof AccessRule.Cel cel) {
             return new ExpressionAccess(Expression.of(cel.text()));
         }
@@ -50,17 +50,18 @@ interface AccessCondition {
     /** Conditions on an unidentified caller evaluate to unknown. */
     private static AccessCondition ofCaller(AccessRule rule) {
         if (rule instanceof AccessRule.Authenticated) {
-            return subject -> subject.isAuthenticated() ? Truth.YES : Truth.UNKNOWN;
+            return subject -> subject.isAuthenticated() ? Ternary.YES : Ternary.UNKNOWN;
         } else if (rule instanceof AccessRule.Group group) {
-            return subject -> subject.isKnown() ? subject.inGroup(group.name()) : Truth.UNKNOWN;
+            return subject -> subject.isKnown() ? subject.inGroup(group.name()) : Ternary.UNKNOWN;
         } else if (rule instanceof AccessRule.Scope scope) {
             return new ScopeAccess(scope.name());
         } else if (rule instanceof AccessRule.Claim claim) {
             return new ClaimAccess(claim);
         } else if (rule instanceof AccessRule.ConsumerNamed consumer) {
-            return subject -> subject.isKnown() ? Truth.of(consumer.name().equals(subject.consumer())) : Truth.UNKNOWN;
+            return subject ->
+                    subject.isKnown() ? Ternary.of(consumer.name().equals(subject.consumer())) : Ternary.UNKNOWN;
         } else if (rule instanceof AccessRule.Plan plan) {
-            return subject -> subject.isKnown() ? Truth.of(plan.name().equals(subject.plan())) : Truth.UNKNOWN;
+            return subject -> subject.isKnown() ? Ternary.of(plan.name().equals(subject.plan())) : Ternary.UNKNOWN;
         }
         throw new IllegalStateException("unsupported condition " + rule);
     }
@@ -78,11 +79,11 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(AccessSubject subject) {
-            Truth truth = Truth.of(items.length > 0);
+        public Ternary evaluate(AccessSubject subject) {
+            Ternary truth = Ternary.of(items.length > 0);
             for (AccessCondition item : items) {
                 truth = truth.and(item.evaluate(subject));
-                if (truth == Truth.NO) {
+                if (truth == Ternary.NO) {
                     break;
                 }
             }
@@ -112,11 +113,11 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(AccessSubject subject) {
-            Truth truth = Truth.NO;
+        public Ternary evaluate(AccessSubject subject) {
+            Ternary truth = Ternary.NO;
             for (AccessCondition item : items) {
                 truth = truth.or(item.evaluate(subject));
-                if (truth == Truth.YES) {
+                if (truth == Ternary.YES) {
                     break;
                 }
             }
@@ -154,7 +155,7 @@ interface AccessCondition {
         private final @Nullable String san;
         private final @Nullable String subject;
         private final @Nullable String issuer;
-        private final Cache<X509Certificate, Truth> read =
+        private final Cache<X509Certificate, Ternary> read =
                 Caffeine.newBuilder().weakKeys().maximumSize(MAX_REMEMBERED).build();
 
         CertificateAccess(AccessRule.Certificate rule) {
@@ -164,35 +165,35 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(AccessSubject caller) {
+        public Ternary evaluate(AccessSubject caller) {
             X509Certificate certificate = caller.certificate();
-            return certificate == null ? Truth.UNKNOWN : read.get(certificate, this::compare);
+            return certificate == null ? Ternary.UNKNOWN : read.get(certificate, this::compare);
         }
 
-        private Truth compare(X509Certificate certificate) {
+        private Ternary compare(X509Certificate certificate) {
             return name(subject, certificate.getSubjectX500Principal())
                     .and(name(issuer, certificate.getIssuerX500Principal()))
                     .and(alternative(certificate));
         }
 
-        private static Truth name(@Nullable String pattern, X500Principal name) {
-            return Truth.of(pattern == null || Glob.matches(pattern, name.getName()));
+        private static Ternary name(@Nullable String pattern, X500Principal name) {
+            return Ternary.of(pattern == null || Glob.matches(pattern, name.getName()));
         }
 
-        private Truth alternative(X509Certificate certificate) {
+        private Ternary alternative(X509Certificate certificate) {
             if (san == null) {
-                return Truth.YES;
+                return Ternary.YES;
             }
             Optional<List<String>> names = ClientCertificateNames.alternatives(certificate);
             if (names.isEmpty()) {
-                return Truth.UNKNOWN;
+                return Ternary.UNKNOWN;
             }
             for (String name : names.get()) {
                 if (Glob.matches(san, name)) {
-                    return Truth.YES;
+                    return Ternary.YES;
                 }
             }
-            return Truth.NO;
+            return Ternary.NO;
         }
     }
 
@@ -212,7 +213,7 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(AccessSubject subject) {
+        public Ternary evaluate(AccessSubject subject) {
             Object claim = subject.claim(name);
             return compare(claim == null && path.length > 1 ? resolvePath(subject) : claim);
         }
@@ -225,9 +226,9 @@ interface AccessCondition {
             return found;
         }
 
-        private Truth compare(@Nullable Object claim) {
+        private Ternary compare(@Nullable Object claim) {
             if (claim instanceof Collection<?> list) {
-                Truth truth = Truth.NO;
+                Ternary truth = Ternary.NO;
                 for (Object item : list) {
                     truth = truth.or(compareItem(item));
                 }
@@ -236,8 +237,8 @@ interface AccessCondition {
             return compareItem(claim);
         }
 
-        private Truth compareItem(@Nullable Object item) {
-            return isValue(item) ? Truth.of(value.equals(String.valueOf(item))) : Truth.UNKNOWN;
+        private Ternary compareItem(@Nullable Object item) {
+            return isValue(item) ? Ternary.of(value.equals(String.valueOf(item))) : Ternary.UNKNOWN;
         }
 
         private static boolean isValue(@Nullable Object claim) {
@@ -254,9 +255,9 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(AccessSubject subject) {
+        public Ternary evaluate(AccessSubject subject) {
             Optional<Boolean> holds = expression.evaluate(subject);
-            return holds.isPresent() ? Truth.of(holds.get()) : Truth.UNKNOWN;
+            return holds.isPresent() ? Ternary.of(holds.get()) : Ternary.UNKNOWN;
         }
     }
 
@@ -273,14 +274,14 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(AccessSubject subject) {
+        public Ternary evaluate(AccessSubject subject) {
             String method = subject.method();
             for (String one : methods) {
                 if (one.equals(method)) {
-                    return Truth.YES;
+                    return Ternary.YES;
                 }
             }
-            return Truth.NO;
+            return Ternary.NO;
         }
     }
 
@@ -295,8 +296,8 @@ interface AccessCondition {
         }
 
         @Override
-        public Truth evaluate(AccessSubject subject) {
-            return subject.isKnown() ? Truth.of(subject.hasScope(scope)) : Truth.UNKNOWN;
+        public Ternary evaluate(AccessSubject subject) {
+            return subject.isKnown() ? Ternary.of(subject.hasScope(scope)) : Ternary.UNKNOWN;
         }
 
         @Override

@@ -11,8 +11,8 @@ public final class AccessDecision {
         access = AccessCondition.of(rule);
     }
 
-    /** Only {@link Truth#YES} allows the request. {@link Truth#UNKNOWN}: more information about the caller might. */
-    public Truth decide(AccessSubject subject) {
+    /** Only {@link Ternary#YES} allows the request. {@link Ternary#UNKNOWN}: more information about the caller might. */
+    public Ternary decide(AccessSubject subject) {
         return access.evaluate(subject);
     }
 

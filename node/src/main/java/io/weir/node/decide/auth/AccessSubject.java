@@ -13,7 +13,7 @@ public interface AccessSubject extends Expression.Values {
     boolean isAuthenticated();
 
     /** Unknown if the issuer omitted some groups. */
-    Truth inGroup(String group);
+    Ternary inGroup(String group);
 
     boolean hasScope(String scope);
 

@@ -6,7 +6,7 @@ import io.weir.node.decide.auth.AccessDecision;
 import io.weir.node.decide.auth.AccessSubject;
 import io.weir.node.decide.auth.ClientCertificateNames;
 import io.weir.node.decide.auth.Glob;
-import io.weir.node.decide.auth.Truth;
+import io.weir.node.decide.auth.Ternary;
 import io.weir.node.filter.auth.Authenticators.AnonymousAuthenticator;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
@@ -52,12 +52,12 @@ public final class AuthorizeFilter implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         RequestSubject subject = new RequestSubject(exchange, exchange.identity(), hidden);
-        Truth truth = decision.decide(subject);
-        if (truth == Truth.YES) {
+        Ternary truth = decision.decide(subject);
+        if (truth == Ternary.YES) {
             return Outcome.CONTINUE;
         }
         ConsumerPlan consumer = exchange.consumer();
-        if (truth == Truth.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
+        if (truth == Ternary.UNKNOWN && consumer != null && !consumer.hasAllGroups()) {
             exchange.log().denialReason(DenialReason.GROUPS_LEFT_OUT);
         }
         if (couldAuthenticate(subject)) {
@@ -77,7 +77,7 @@ public final class AuthorizeFilter implements Filter {
     private boolean couldAuthenticate(RequestSubject subject) {
         return !subject.isAuthenticated()
                 && !challenges.isEmpty()
-                && decision.decide(subject.withoutCaller()) == Truth.UNKNOWN;
+                && decision.decide(subject.withoutCaller()) == Ternary.UNKNOWN;
     }
 
     /** If the token lacks only scopes, lists them so that the client can get another (RFC 6750 §3.1). */
@@ -124,20 +124,20 @@ public final class AuthorizeFilter implements Filter {
         }
 
         @Override
-        public Truth inGroup(String group) {
+        public Ternary inGroup(String group) {
             if (identity == null) {
-                return Truth.UNKNOWN;
+                return Ternary.UNKNOWN;
             }
             ConsumerPlan consumer = identity.consumer();
             if (consumer.groups().contains(group)) {
-                return Truth.YES;
+                return Ternary.YES;
             }
             for (String pattern : consumer.knownGroups()) {
                 if (Glob.matches(pattern, group)) {
-                    return Truth.NO;
+                    return Ternary.NO;
                 }
             }
-            return Truth.UNKNOWN;
+            return Ternary.UNKNOWN;
         }
 
         @Override

@@ -37,53 +37,57 @@ final class AccessDecisionTest {
     /** The rule, what it says of acme, what it says of nobody, why. */
     static Stream<Arguments> rules() {
         return Stream.of(
-                row(new Anyone(), Truth.YES, Truth.YES, "everybody"),
-                row(new Authenticated(), Truth.YES, Truth.UNKNOWN, "somebody"),
-                row(new Group("gold"), Truth.YES, Truth.UNKNOWN, "one of its groups"),
-                row(new Group("Gold"), Truth.NO, Truth.UNKNOWN, "names have a case"),
-                row(new Group("/eu/staff"), Truth.YES, Truth.UNKNOWN, "groups of tokens may be paths"),
-                row(new Scope("orders:read"), Truth.YES, Truth.UNKNOWN, "its scope"),
-                row(new Scope("orders:write"), Truth.NO, Truth.UNKNOWN, "another scope"),
-                row(new ConsumerNamed("acme"), Truth.YES, Truth.UNKNOWN, "its name"),
-                row(new ConsumerNamed(""), Truth.NO, Truth.UNKNOWN, "nobody's name is nobody"),
-                row(new Plan("large"), Truth.YES, Truth.UNKNOWN, "its plan"),
-                row(new Claim("dept", "sales"), Truth.YES, Truth.UNKNOWN, "text"),
-                row(new Claim("dept", "sale"), Truth.NO, Truth.UNKNOWN, "other text"),
-                row(new Claim("level", "7"), Truth.YES, Truth.UNKNOWN, "a number as text"),
-                row(new Claim("beta", "true"), Truth.YES, Truth.UNKNOWN, "a truth as text"),
-                row(new Claim("roles", "clerk"), Truth.YES, Truth.UNKNOWN, "in a list"),
-                row(new Claim("roles", "3"), Truth.YES, Truth.UNKNOWN, "a number in a list"),
-                row(new Claim("roles", "boss"), Truth.NO, Truth.UNKNOWN, "not in the list"),
-                row(new Claim("realm_access.roles", "admin"), Truth.YES, Truth.UNKNOWN, "within another claim"),
-                row(new Claim("https://id.example.com/tier", "one"), Truth.YES, Truth.UNKNOWN, "dots in the name"),
-                row(new Claim("realm_access", "x"), Truth.UNKNOWN, Truth.UNKNOWN, "a mapping is no value"),
-                row(new Claim("absent", "x"), Truth.UNKNOWN, Truth.UNKNOWN, "no such claim"),
-                row(new Claim("dept.absent", "x"), Truth.UNKNOWN, Truth.UNKNOWN, "nothing within text"),
-                row(new Not(new Claim("absent", "x")), Truth.UNKNOWN, Truth.UNKNOWN, "not knowing is no reason"),
-                row(new Not(new Group("gold")), Truth.NO, Truth.UNKNOWN, "it is in the group"),
-                row(new Not(new Group("iron")), Truth.YES, Truth.UNKNOWN, "it is not; of nobody it cannot be said"),
-                row(new Method(List.of("GET", "PUT")), Truth.YES, Truth.YES, "one of the methods"),
-                row(new Method(List.of("POST")), Truth.NO, Truth.NO, "another method"),
-                row(cel("consumer.claims.level > 5"), Truth.YES, Truth.UNKNOWN, "an expression about a claim"),
-                row(cel("consumer.claims.absent > 5"), Truth.UNKNOWN, Truth.UNKNOWN, "that does not exist"),
-                row(new Not(cel("consumer.claims.absent > 5")), Truth.UNKNOWN, Truth.UNKNOWN, "no reason either"),
-                row(new Not(cel("'iron' in consumer.groups")), Truth.YES, Truth.UNKNOWN, "of nobody it cannot be said"),
-                row(cel("request.method == 'GET'"), Truth.YES, Truth.YES, "an expression about the request"),
-                row(new AllOf(List.of()), Truth.NO, Truth.NO, "nothing at all lets nobody pass"),
-                row(new AnyOf(List.of()), Truth.NO, Truth.NO, "nor does nothing of nothing"));
+                row(new Anyone(), Ternary.YES, Ternary.YES, "everybody"),
+                row(new Authenticated(), Ternary.YES, Ternary.UNKNOWN, "somebody"),
+                row(new Group("gold"), Ternary.YES, Ternary.UNKNOWN, "one of its groups"),
+                row(new Group("Gold"), Ternary.NO, Ternary.UNKNOWN, "names have a case"),
+                row(new Group("/eu/staff"), Ternary.YES, Ternary.UNKNOWN, "groups of tokens may be paths"),
+                row(new Scope("orders:read"), Ternary.YES, Ternary.UNKNOWN, "its scope"),
+                row(new Scope("orders:write"), Ternary.NO, Ternary.UNKNOWN, "another scope"),
+                row(new ConsumerNamed("acme"), Ternary.YES, Ternary.UNKNOWN, "its name"),
+                row(new ConsumerNamed(""), Ternary.NO, Ternary.UNKNOWN, "nobody's name is nobody"),
+                row(new Plan("large"), Ternary.YES, Ternary.UNKNOWN, "its plan"),
+                row(new Claim("dept", "sales"), Ternary.YES, Ternary.UNKNOWN, "text"),
+                row(new Claim("dept", "sale"), Ternary.NO, Ternary.UNKNOWN, "other text"),
+                row(new Claim("level", "7"), Ternary.YES, Ternary.UNKNOWN, "a number as text"),
+                row(new Claim("beta", "true"), Ternary.YES, Ternary.UNKNOWN, "a truth as text"),
+                row(new Claim("roles", "clerk"), Ternary.YES, Ternary.UNKNOWN, "in a list"),
+                row(new Claim("roles", "3"), Ternary.YES, Ternary.UNKNOWN, "a number in a list"),
+                row(new Claim("roles", "boss"), Ternary.NO, Ternary.UNKNOWN, "not in the list"),
+                row(new Claim("realm_access.roles", "admin"), Ternary.YES, Ternary.UNKNOWN, "within another claim"),
+                row(new Claim("https://id.example.com/tier", "one"), Ternary.YES, Ternary.UNKNOWN, "dots in the name"),
+                row(new Claim("realm_access", "x"), Ternary.UNKNOWN, Ternary.UNKNOWN, "a mapping is no value"),
+                row(new Claim("absent", "x"), Ternary.UNKNOWN, Ternary.UNKNOWN, "no such claim"),
+                row(new Claim("dept.absent", "x"), Ternary.UNKNOWN, Ternary.UNKNOWN, "nothing within text"),
+                row(new Not(new Claim("absent", "x")), Ternary.UNKNOWN, Ternary.UNKNOWN, "not knowing is no reason"),
+                row(new Not(new Group("gold")), Ternary.NO, Ternary.UNKNOWN, "it is in the group"),
+                row(new Not(new Group("iron")), Ternary.YES, Ternary.UNKNOWN, "it is not; of nobody it cannot be said"),
+                row(new Method(List.of("GET", "PUT")), Ternary.YES, Ternary.YES, "one of the methods"),
+                row(new Method(List.of("POST")), Ternary.NO, Ternary.NO, "another method"),
+                row(cel("consumer.claims.level > 5"), Ternary.YES, Ternary.UNKNOWN, "an expression about a claim"),
+                row(cel("consumer.claims.absent > 5"), Ternary.UNKNOWN, Ternary.UNKNOWN, "that does not exist"),
+                row(new Not(cel("consumer.claims.absent > 5")), Ternary.UNKNOWN, Ternary.UNKNOWN, "no reason either"),
+                row(
+                        new Not(cel("'iron' in consumer.groups")),
+                        Ternary.YES,
+                        Ternary.UNKNOWN,
+                        "of nobody it cannot be said"),
+                row(cel("request.method == 'GET'"), Ternary.YES, Ternary.YES, "an expression about the request"),
+                row(new AllOf(List.of()), Ternary.NO, Ternary.NO, "nothing at all lets nobody pass"),
+                row(new AnyOf(List.of()), Ternary.NO, Ternary.NO, "nor does nothing of nothing"));
     }
 
     private static AccessRule cel(String text) {
         return new AccessRule.Cel(text, Expression.check(text).variables());
     }
 
-    private static Arguments row(AccessRule rule, Truth acme, Truth nobody, String reason) {
+    private static Arguments row(AccessRule rule, Ternary acme, Ternary nobody, String reason) {
         return Arguments.of(rule, acme, nobody, reason);
     }
 
     @ParameterizedTest(name = "{0}: {3}")
     @MethodSource("rules")
-    void aRuleIsAskedOfSomebodyAndOfNobody(AccessRule rule, Truth acme, Truth nobody, String reason) {
+    void aRuleIsAskedOfSomebodyAndOfNobody(AccessRule rule, Ternary acme, Ternary nobody, String reason) {
         AccessDecision decision = new AccessDecision(rule);
         assertThat(decision.decide(TestSubject.acme())).as(reason).isEqualTo(acme);
         assertThat(decision.decide(TestSubject.NOBODY)).as(reason).isEqualTo(nobody);
@@ -91,17 +95,17 @@ final class AccessDecisionTest {
 
     static Stream<Arguments> combinations() {
         return Stream.of(
-                Arguments.of(YES, YES, Truth.YES, Truth.YES),
-                Arguments.of(YES, NO, Truth.NO, Truth.YES),
-                Arguments.of(YES, UNKNOWN, Truth.UNKNOWN, Truth.YES),
-                Arguments.of(NO, NO, Truth.NO, Truth.NO),
-                Arguments.of(NO, UNKNOWN, Truth.NO, Truth.UNKNOWN),
-                Arguments.of(UNKNOWN, UNKNOWN, Truth.UNKNOWN, Truth.UNKNOWN));
+                Arguments.of(YES, YES, Ternary.YES, Ternary.YES),
+                Arguments.of(YES, NO, Ternary.NO, Ternary.YES),
+                Arguments.of(YES, UNKNOWN, Ternary.UNKNOWN, Ternary.YES),
+                Arguments.of(NO, NO, Ternary.NO, Ternary.NO),
+                Arguments.of(NO, UNKNOWN, Ternary.NO, Ternary.UNKNOWN),
+                Arguments.of(UNKNOWN, UNKNOWN, Ternary.UNKNOWN, Ternary.UNKNOWN));
     }
 
     @ParameterizedTest(name = "{0} and {1}: {2}; or: {3}")
     @MethodSource("combinations")
-    void whatIsNotKnownStaysSoUnlessTheRestDecides(AccessRule one, AccessRule other, Truth all, Truth any) {
+    void whatIsNotKnownStaysSoUnlessTheRestDecides(AccessRule one, AccessRule other, Ternary all, Ternary any) {
         for (List<AccessRule> items : List.of(List.of(one, other), List.of(other, one))) {
             assertThat(new AccessDecision(new AllOf(items)).decide(TestSubject.acme()))
                     .isEqualTo(all);
@@ -113,10 +117,10 @@ final class AccessDecisionTest {
     @Test
     void whoeverMayGetMayHead() {
         AccessDecision reading = new AccessDecision(new Method(List.of("GET")));
-        assertThat(reading.decide(TestSubject.acme().with("HEAD"))).isEqualTo(Truth.YES);
-        assertThat(reading.decide(TestSubject.acme().with("get"))).isEqualTo(Truth.NO);
+        assertThat(reading.decide(TestSubject.acme().with("HEAD"))).isEqualTo(Ternary.YES);
+        assertThat(reading.decide(TestSubject.acme().with("get"))).isEqualTo(Ternary.NO);
         AccessDecision asking = new AccessDecision(new Method(List.of("HEAD")));
-        assertThat(asking.decide(TestSubject.acme().with("GET"))).isEqualTo(Truth.NO);
+        assertThat(asking.decide(TestSubject.acme().with("GET"))).isEqualTo(Ternary.NO);
     }
 
     /** Whatever the rule: dropping one's credentials gains nothing that any caller would be refused. */
@@ -127,8 +131,8 @@ final class AccessDecisionTest {
         for (int i = 0; i < 20_000; i++) {
             AccessRule rule = rule(random, 4);
             AccessDecision decision = new AccessDecision(rule);
-            Truth nobody = decision.decide(TestSubject.NOBODY);
-            if (nobody != Truth.UNKNOWN) {
+            Ternary nobody = decision.decide(TestSubject.NOBODY);
+            if (nobody != Ternary.UNKNOWN) {
                 assertThat(decision.decide(TestSubject.acme()))
                         .as("%s, seed %s", rule, seed)
                         .isEqualTo(nobody);
@@ -184,10 +188,10 @@ final class AccessDecisionTest {
     void theScopesThatWouldHelpAreNamedAndHelp(AccessRule rule, Set<String> needed, String reason) {
         AccessDecision decision = new AccessDecision(rule);
         TestSubject acme = TestSubject.acme();
-        assertThat(decision.decide(acme)).isNotEqualTo(Truth.YES);
+        assertThat(decision.decide(acme)).isNotEqualTo(Ternary.YES);
         assertThat(decision.neededScopes(acme)).as(reason).isEqualTo(needed);
         if (!needed.isEmpty()) {
-            assertThat(decision.decide(acme.with(needed))).isEqualTo(Truth.YES);
+            assertThat(decision.decide(acme.with(needed))).isEqualTo(Ternary.YES);
         }
     }
 }

@@ -40,7 +40,7 @@ final class CertificateAccessTest {
                 "robot.example.com       | *O=Acme*      | CN=clients | YES | all of them",
                 "robot.example.com       | *O=Acme*      | CN=others  | NO  | not all of them",
             })
-    void namesAreComparedWithPatterns(String san, String subject, String issuer, Truth expected, String reason) {
+    void namesAreComparedWithPatterns(String san, String subject, String issuer, Ternary expected, String reason) {
         AccessRule.Certificate rule = new AccessRule.Certificate(
                 Optional.ofNullable(san), Optional.ofNullable(subject), Optional.ofNullable(issuer));
         AccessDecision decision = new AccessDecision(rule);
@@ -59,12 +59,12 @@ final class CertificateAccessTest {
     @Test
     void noCertificateAndNamesThatCannotBeReadAreNoReasonToLetAnybodyIn() {
         TestLeaf odd = CLIENTS.leaf("odd").nameless().extension(Extension.subjectAlternativeName, new byte[] {1, 2, 3});
-        assertThat(not("bad.example.com").decide(TestSubject.NOBODY)).isEqualTo(Truth.UNKNOWN);
+        assertThat(not("bad.example.com").decide(TestSubject.NOBODY)).isEqualTo(Ternary.UNKNOWN);
         assertThat(not("bad.example.com")
                         .decide(TestSubject.NOBODY.showing(odd.issue().leaf())))
-                .isEqualTo(Truth.UNKNOWN);
+                .isEqualTo(Ternary.UNKNOWN);
         X509Certificate plain = CLIENTS.leaf("plain").nameless().issue().leaf();
         assertThat(not("bad.example.com").decide(TestSubject.NOBODY.showing(plain)))
-                .isEqualTo(Truth.YES);
+                .isEqualTo(Ternary.YES);
     }
 }

@@ -51,19 +51,19 @@ final class HostileClaimsTest {
     void whateverATokenSaysRulesAnswer() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        Set<Truth> answers = EnumSet.noneOf(Truth.class);
+        Set<Ternary> answers = EnumSet.noneOf(Ternary.class);
         for (int i = 0; i < 5_000; i++) {
             Map<String, Object> claims = map(random, 3);
             TestSubject subject = new TestSubject(true, Set.of(), Set.of(), claims, "acme", "", "GET", null);
             for (AccessDecision[] rule : RULES) {
-                Truth truth = rule[0].decide(subject);
+                Ternary truth = rule[0].decide(subject);
                 assertThat(rule[1].decide(subject))
                         .as("%s, seed %s", claims, seed)
                         .isEqualTo(truth.negated());
                 answers.add(truth);
             }
         }
-        assertThat(answers).as("each of them").containsExactly(Truth.values());
+        assertThat(answers).as("each of them").containsExactly(Ternary.values());
     }
 
     private static Map<String, Object> map(Random random, int depth) {

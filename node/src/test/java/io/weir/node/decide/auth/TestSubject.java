@@ -72,8 +72,8 @@ record TestSubject(
     }
 
     @Override
-    public Truth inGroup(String group) {
-        return Truth.of(groups.contains(group));
+    public Ternary inGroup(String group) {
+        return Ternary.of(groups.contains(group));
     }
 
     @Override

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.expression.Expression;
 import io.weir.config.expression.Variables;
-import io.weir.node.decide.auth.Truth;
+import io.weir.node.decide.auth.Ternary;
 import io.weir.node.filter.auth.AuthorizeFilter.RequestSubject;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestExchange;
@@ -77,7 +77,7 @@ final class RequestSubjectTest {
         "shop-a,    NO,      as a pattern has them",
         "banned,    UNKNOWN, the session does not keep it",
     })
-    void ofGroupsThatASessionDoesNotKeepNothingIsKnown(String group, Truth expected, String why) {
+    void ofGroupsThatASessionDoesNotKeepNothingIsKnown(String group, Ternary expected, String why) {
         ConsumerPlan plan = ConsumerPlan.declared("acme", Set.of("gold"), "").knownIn(List.of("admins", "shop-*"));
         Identity identity = new Identity(plan, "oidc", Set.of(), Map.of(), new byte[0]);
         RequestSubject subject = new RequestSubject(TestExchange.of(TestHead.of(HEAD)), identity, HIDDEN);

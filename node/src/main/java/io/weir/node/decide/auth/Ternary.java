@@ -1,16 +1,16 @@
 package io.weir.node.decide.auth;
 
 /** Kleene's three-valued logic. An unknown value never makes a condition true, even when negated. */
-public enum Truth {
+public enum Ternary {
     YES,
     NO,
     UNKNOWN;
 
-    public static Truth of(boolean holds) {
+    public static Ternary of(boolean holds) {
         return holds ? YES : NO;
     }
 
-    Truth negated() {
+    Ternary negated() {
         return switch (this) {
             case YES -> NO;
             case NO -> YES;
@@ -18,14 +18,14 @@ public enum Truth {
         };
     }
 
-    Truth and(Truth other) {
+    Ternary and(Ternary other) {
         if (this == NO || other == NO) {
             return NO;
         }
         return this == YES ? other : UNKNOWN;
     }
 
-    Truth or(Truth other) {
+    Ternary or(Ternary other) {
         return negated().and(other.negated()).negated();
     }
 }
