@@ -160,7 +160,7 @@ record CacheRequest(
 
     /** Whether a response stored under its key may serve it. */
     boolean accepts(CachedResponse found) {
-        return found.route().equals(route) && (!sharedOnly || Storability.isForAll(found.control()));
+        return found.route().equals(route) && (!sharedOnly || Storability.isShareable(found.control()));
     }
 
     /** The discriminator as sent to peers. */

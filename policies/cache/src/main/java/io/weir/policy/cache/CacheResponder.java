@@ -117,7 +117,7 @@ final class CacheResponder {
     }
 
     private static boolean isSame(RequestHead head, StoredHead of) {
-        return Conditions.isSame(
+        return Conditions.matchesIfRange(
                 CacheRequest.text(head, CacheRequest.IF_RANGE),
                 CacheRequest.date(head, CacheRequest.IF_RANGE, of.nowSeconds()),
                 of.validators());

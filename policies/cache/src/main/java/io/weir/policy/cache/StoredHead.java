@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.cache.decide.CacheControl;
-import io.weir.policy.cache.decide.CacheControl.TargetedControl;
+import io.weir.policy.cache.decide.CacheControl.CdnCacheControl;
 import io.weir.policy.cache.decide.Conditions;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.http.HeaderTable;
@@ -92,7 +92,7 @@ record StoredHead(
 
     private static @org.jspecify.annotations.Nullable CacheControl targetedControl(List<Line> lines) {
         String text = joined(lines, "cdn-cache-control");
-        return text.isEmpty() ? null : TargetedControl.parse(text);
+        return text.isEmpty() ? null : CdnCacheControl.parse(text);
     }
 
     private static boolean has(List<Line> lines, String name) {
@@ -198,7 +198,7 @@ record StoredHead(
 
     private boolean isNamedBy(StoredHead other) {
         String validator = other.etag.isEmpty() ? other.header("last-modified") : other.etag;
-        return Conditions.isSame(validator, other.times.lastModified(), validators());
+        return Conditions.matchesIfRange(validator, other.times.lastModified(), validators());
     }
 
     /** The date, or when it arrived. */

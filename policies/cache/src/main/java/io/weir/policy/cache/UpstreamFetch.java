@@ -223,7 +223,7 @@ final class UpstreamFetch implements AnswerWatch {
     boolean servesStale(int status, FilterContext context) {
         CachedResponse known = stale;
         CacheControl request = asked.control();
-        if (known == null || store.isPurged(known) || !Reuse.mayRescue(request, known.at(System.nanoTime()))) {
+        if (known == null || store.isPurged(known) || !Reuse.mayServeOnError(request, known.at(System.nanoTime()))) {
             return false;
         }
         store.stats.stale.increment();

@@ -82,7 +82,7 @@ final class Variants implements CacheValue {
     static String values(List<HeaderName> names, RequestHead head) {
         StringBuilder values = new StringBuilder();
         for (HeaderName name : names) {
-            values.append('\n').append(Selecting.normal(name.toString(), head.joined(name, ", ")));
+            values.append('\n').append(Selecting.normalize(name.toString(), head.joined(name, ", ")));
         }
         return values.toString();
     }

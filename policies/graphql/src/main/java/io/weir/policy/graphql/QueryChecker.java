@@ -7,12 +7,12 @@ import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryReader.ParsedQuery;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;
-import io.weir.policy.graphql.decide.QueryLimits.Asked;
+import io.weir.policy.graphql.decide.QueryLimits.Request;
 import io.weir.policy.graphql.decide.QueryLimits.TooCostly;
 import io.weir.policy.graphql.decide.QueryLimits.TooDeep;
 import io.weir.policy.graphql.decide.QueryLimits.Verdict;
-import io.weir.policy.graphql.decide.Selection.Items;
-import io.weir.policy.graphql.decide.Selection.Items.Variable;
+import io.weir.policy.graphql.decide.Selection.ItemCount;
+import io.weir.policy.graphql.decide.Selection.ItemCount.Variable;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class QueryChecker {
      */
     @Nullable
     Found check(List<GraphqlRequest> requests, boolean thorough) throws GraphqlRejection {
-        List<Asked> asked = new ArrayList<>(requests.size());
+        List<Request> asked = new ArrayList<>(requests.size());
         List<@Nullable String> texts = new ArrayList<>(requests.size());
         for (GraphqlRequest request : requests) {
             String known = persistedText(request);
@@ -67,11 +67,11 @@ final class QueryChecker {
                     return null;
                 }
                 Operation operation = query.operation(request.operationName());
-                asked.add(new Asked(operation, new GivenVariables(request.variables(), lists)));
+                asked.add(new Request(operation, new GivenVariables(request.variables(), lists)));
             }
         }
-        reject(limits.judge(asked));
-        return new Found(asked.stream().map(Asked::operation).toList(), texts);
+        reject(limits.check(asked));
+        return new Found(asked.stream().map(Request::operation).toList(), texts);
     }
 
     /** The persisted query that the request names; null if it has its own text or is left to the backend. */
@@ -113,7 +113,7 @@ final class QueryChecker {
     }
 
     /** The variables of one request. Each is scanned once, however often the query uses it. */
-    static final class GivenVariables implements Items.Given {
+    static final class GivenVariables implements ItemCount.Variables {
         private static final long NOT_GIVEN = -1;
 
         private final Map<Variable, Long> known = new HashMap<>();

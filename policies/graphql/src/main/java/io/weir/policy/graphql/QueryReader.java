@@ -26,11 +26,11 @@ import graphql.parser.exceptions.ParseCancelledTooDeepException;
 import graphql.parser.exceptions.ParseCancelledTooManyCharsException;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.decide.Operation;
-import io.weir.policy.graphql.decide.Operation.CircularFragments;
+import io.weir.policy.graphql.decide.Operation.CircularFragmentsException;
 import io.weir.policy.graphql.decide.Selection;
 import io.weir.policy.graphql.decide.Selection.Fragment;
-import io.weir.policy.graphql.decide.Selection.Items;
-import io.weir.policy.graphql.decide.Selection.Items.Variable;
+import io.weir.policy.graphql.decide.Selection.ItemCount;
+import io.weir.policy.graphql.decide.Selection.ItemCount.Variable;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -149,7 +149,7 @@ final class QueryReader {
             Map<String, Long> standing = costs.defaultSizes(definition.getVariableDefinitions());
             try {
                 return Operation.of(name, kind(definition.getOperation()), selection, standing);
-            } catch (CircularFragments e) {
+            } catch (CircularFragmentsException e) {
                 throw syntax("A fragment contains itself");
             }
         }
@@ -237,15 +237,17 @@ final class QueryReader {
             return new Selection.Field(name, said == null ? usual : said, items(field), within);
         }
 
-        private Items items(Field field) {
+        private ItemCount items(Field field) {
             if (field.getArguments().isEmpty() || lists.isEmpty()) {
-                return Items.ONE;
+                return ItemCount.ONE;
             }
             Found found = new Found();
             for (Argument argument : field.getArguments()) {
                 found.look(argument.getName(), argument.getValue());
             }
-            return found.fixed == 1 && found.variables.isEmpty() ? Items.ONE : new Items(found.fixed, found.variables);
+            return found.fixed == 1 && found.variables.isEmpty()
+                    ? ItemCount.ONE
+                    : new ItemCount(found.fixed, found.variables);
         }
 
         /** The list sizes implied by variable defaults, by name. */

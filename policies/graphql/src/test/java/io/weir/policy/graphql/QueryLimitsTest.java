@@ -10,8 +10,8 @@ import io.weir.policy.graphql.QueryChecker.GivenVariables;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
 import io.weir.policy.graphql.decide.Operation;
 import io.weir.policy.graphql.decide.QueryLimits;
-import io.weir.policy.graphql.decide.QueryLimits.Asked;
 import io.weir.policy.graphql.decide.QueryLimits.Introspection;
+import io.weir.policy.graphql.decide.QueryLimits.Request;
 import io.weir.policy.graphql.decide.QueryLimits.TooCostly;
 import io.weir.policy.graphql.decide.QueryLimits.TooDeep;
 import io.weir.policy.graphql.decide.QueryLimits.Verdict;
@@ -46,8 +46,8 @@ final class QueryLimitsTest {
 
     /** What nothing but a cost of nothing could pass. */
     private static long cost(String query, String variables) throws GraphqlRejection {
-        Asked asked = new Asked(operation(query), new GivenVariables(json(variables), LISTS));
-        Verdict verdict = new QueryLimits(10_000, -1, true).judge(List.of(asked));
+        Request asked = new Request(operation(query), new GivenVariables(json(variables), LISTS));
+        Verdict verdict = new QueryLimits(10_000, -1, true).check(List.of(asked));
         return ((TooCostly) verdict).cost();
     }
 
@@ -106,9 +106,9 @@ final class QueryLimitsTest {
             """)
     void depth(String query, int depth, String reason) throws GraphqlRejection {
         assertThat(operation(query).depth()).as(reason).isEqualTo(depth);
-        Asked asked = new Asked(operation(query), new GivenVariables(null, LISTS));
-        assertThat(new QueryLimits(depth, 1000, true).judge(List.of(asked))).isEqualTo(new QueryLimits.Good());
-        assertThat(new QueryLimits(depth - 1, 1000, true).judge(List.of(asked))).isEqualTo(new TooDeep(depth));
+        Request asked = new Request(operation(query), new GivenVariables(null, LISTS));
+        assertThat(new QueryLimits(depth, 1000, true).check(List.of(asked))).isEqualTo(new QueryLimits.Good());
+        assertThat(new QueryLimits(depth - 1, 1000, true).check(List.of(asked))).isEqualTo(new TooDeep(depth));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -125,17 +125,17 @@ final class QueryLimitsTest {
             { schema }                                            | false
             """)
     void whatAsksForTheSchema(String query, boolean asks) throws GraphqlRejection {
-        Asked asked = new Asked(operation(query), new GivenVariables(null, LISTS));
-        Verdict verdict = new QueryLimits(100, 100, false).judge(List.of(asked));
+        Request asked = new Request(operation(query), new GivenVariables(null, LISTS));
+        Verdict verdict = new QueryLimits(100, 100, false).check(List.of(asked));
         assertThat(verdict instanceof Introspection).isEqualTo(asks);
-        assertThat(new QueryLimits(100, 100, true).judge(List.of(asked))).isEqualTo(new QueryLimits.Good());
+        assertThat(new QueryLimits(100, 100, true).check(List.of(asked))).isEqualTo(new QueryLimits.Good());
     }
 
     @Test
     void theOperationsOfABatchCostTogether() throws GraphqlRejection {
-        Asked one = new Asked(operation("{ a b }"), new GivenVariables(null, LISTS));
-        assertThat(new QueryLimits(10, 4, true).judge(List.of(one, one))).isEqualTo(new QueryLimits.Good());
-        assertThat(new QueryLimits(10, 4, true).judge(List.of(one, one, one))).isEqualTo(new TooCostly(6));
+        Request one = new Request(operation("{ a b }"), new GivenVariables(null, LISTS));
+        assertThat(new QueryLimits(10, 4, true).check(List.of(one, one))).isEqualTo(new QueryLimits.Good());
+        assertThat(new QueryLimits(10, 4, true).check(List.of(one, one, one))).isEqualTo(new TooCostly(6));
     }
 
     @ParameterizedTest(name = "{0}: {2}")

@@ -235,12 +235,12 @@ public record CacheControl(
      * Parses {@code CDN-Cache-Control} (RFC 9213), a structured dictionary. It overrides {@code Cache-Control} and {@code
      * Expires} unless it is empty or malformed.
      */
-    public static final class TargetedControl {
+    public static final class CdnCacheControl {
         private static final Set<String> SECONDS =
                 Set.of("max-age", "s-maxage", "stale-while-revalidate", "stale-if-error");
         private static final Set<String> NAMES = Set.of("no-cache", "private");
 
-        private TargetedControl() {}
+        private CdnCacheControl() {}
 
         /** Null if the header must be ignored. */
         public static @Nullable CacheControl parse(String text) {

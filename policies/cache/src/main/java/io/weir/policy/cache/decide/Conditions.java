@@ -72,7 +72,7 @@ public final class Conditions {
     }
 
     /** Evaluates {@code If-Range} with strong comparison (RFC 9110 §13.1.5, §14.2). */
-    public static boolean isSame(String ifRange, long ifRangeDate, Validators stored) {
+    public static boolean matchesIfRange(String ifRange, long ifRangeDate, Validators stored) {
         if (ifRange.isEmpty()) {
             return true;
         }

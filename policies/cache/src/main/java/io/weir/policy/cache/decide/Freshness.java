@@ -38,10 +38,10 @@ public final class Freshness {
         if (times.expires() != HttpDate.NONE && !targeted) {
             return Math.max(0, Math.min(CacheControl.MAX, times.expires() - date));
         }
-        return unsaid(control, times, status, date, defaults);
+        return defaultLifetime(control, times, status, date, defaults);
     }
 
-    private static long unsaid(CacheControl control, Times times, int status, long date, Defaults defaults) {
+    private static long defaultLifetime(CacheControl control, Times times, int status, long date, Defaults defaults) {
         boolean heuristic = Storability.isHeuristic(status) || control.isPublic();
         if (heuristic && status >= 400 && defaults.negative() > 0) {
             return defaults.negative();

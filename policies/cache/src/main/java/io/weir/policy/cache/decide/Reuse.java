@@ -64,7 +64,7 @@ public enum Reuse {
     }
 
     /** Whether it may be served when the upstream fails (RFC 5861 §4). */
-    public static boolean mayRescue(CacheControl request, Stored stored) {
+    public static boolean mayServeOnError(CacheControl request, Stored stored) {
         if (stored.isFresh()) {
             return !stored.control().noCache() && !request.noCache();
         }

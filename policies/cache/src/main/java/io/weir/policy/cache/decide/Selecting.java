@@ -16,13 +16,13 @@ public final class Selecting {
      * @param name lower case
      * @param value all lines joined; null if absent, which differs from empty
      */
-    public static String normal(String name, @Nullable String value) {
+    public static String normalize(String name, @Nullable String value) {
         if (value == null) {
             return "";
         }
         return "="
                 + switch (name) {
-                    case "accept-encoding" -> AcceptedCodings.normal(value);
+                    case "accept-encoding" -> AcceptedCodings.normalize(value);
                     case "accept-language", "accept-charset" -> plain(value.toLowerCase(Locale.ROOT));
                     case "accept" -> plain(value);
                     default -> value;
@@ -74,7 +74,7 @@ public final class Selecting {
         private AcceptedCodings() {}
 
         /** Malformed input is returned after a space, with which no normalized value begins. */
-        public static String normal(String text) {
+        public static String normalize(String text) {
             TreeMap<String, Integer> weights = new TreeMap<>();
             for (String item : text.toLowerCase(Locale.ROOT).split(",", -1)) {
                 int semicolon = item.indexOf(';');
@@ -88,7 +88,7 @@ public final class Selecting {
                     return ' ' + text;
                 }
                 if (!coding.isEmpty()) {
-                    weights.put(today(coding), weight);
+                    weights.put(canonicalName(coding), weight);
                 }
             }
             if (!weights.containsKey(ANY)) { // unlisted codings are unacceptable, except identity
@@ -111,7 +111,7 @@ public final class Selecting {
         }
 
         /** RFC 9110 §8.4.1: two codings have older names. */
-        private static String today(String coding) {
+        private static String canonicalName(String coding) {
             return coding.equals("x-gzip") || coding.equals("x-compress") ? coding.substring(2) : coding;
         }
     }

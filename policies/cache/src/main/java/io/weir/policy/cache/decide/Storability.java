@@ -64,7 +64,7 @@ public final class Storability {
         if (control.isPrivate()) {
             return Verdict.PRIVATE;
         }
-        if (answer.authorized() && !isForAll(control)) {
+        if (answer.authorized() && !isShareable(control)) {
             return Verdict.AUTHORIZATION;
         }
         if (answer.setsCookie()) {
@@ -74,7 +74,7 @@ public final class Storability {
     }
 
     /** §3.5: directives that allow sharing a response to an authenticated request. */
-    public static boolean isForAll(CacheControl control) {
+    public static boolean isShareable(CacheControl control) {
         return control.mustRevalidate() || control.isPublic() || control.sMaxAge() >= 0;
     }
 

@@ -2,7 +2,7 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.policy.cache.decide.CacheControl.TargetedControl;
+import io.weir.policy.cache.decide.CacheControl.CdnCacheControl;
 import io.weir.policy.cache.decide.Selecting.AcceptedCodings;
 import io.weir.protocol.http.value.HttpDate;
 import java.util.Random;
@@ -68,7 +68,7 @@ final class CacheControlTest {
             max-age="60                     | -2 | an open quote
             """)
     void targetedFields(String text, long maxAge, String reason) {
-        CacheControl control = TargetedControl.parse(text);
+        CacheControl control = CdnCacheControl.parse(text);
 
         assertThat(control == null ? -2 : control.maxAge()).as(reason).isEqualTo(maxAge);
     }
@@ -86,8 +86,8 @@ final class CacheControlTest {
             assertThat(CacheControl.parse(text.toString()).maxAge())
                     .as("seed %s, %s", seed, text)
                     .isBetween(-1L, CacheControl.MAX);
-            TargetedControl.parse(text.toString());
-            AcceptedCodings.normal(text.toString());
+            CdnCacheControl.parse(text.toString());
+            AcceptedCodings.normalize(text.toString());
             HttpDate.parse(text.toString(), 0);
             ByteRanges.parse("bytes=" + text, 10);
             Conditions.matchesWeakly(text.toString(), "\"x\"");

@@ -58,7 +58,7 @@ final class ReuseTest {
     void whatIsBetterThanAnError(String request, String stored, long age, boolean expected, String reason) {
         Reuse.Stored known = new Reuse.Stored(CacheControl.parse(stored), age, 10);
 
-        assertThat(Reuse.mayRescue(CacheControl.parse(request), known))
+        assertThat(Reuse.mayServeOnError(CacheControl.parse(request), known))
                 .as(reason)
                 .isEqualTo(expected);
     }
@@ -100,6 +100,6 @@ final class ReuseTest {
         "'', ''"
     })
     void codingsThatAreAccepted(String text, String normal) {
-        assertThat(AcceptedCodings.normal(text)).isEqualTo(normal);
+        assertThat(AcceptedCodings.normalize(text)).isEqualTo(normal);
     }
 }

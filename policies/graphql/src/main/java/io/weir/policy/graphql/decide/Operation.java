@@ -10,13 +10,13 @@ import java.util.Map;
  *
  * @param name empty if anonymous
  * @param depth the field nesting depth
- * @param standing item counts from variable defaults
+ * @param defaults item counts from variable defaults
  * @param introspects whether it selects {@code __schema} or {@code __type}
  */
 public record Operation(
-        String name, Kind kind, Selection selection, Map<String, Long> standing, int depth, boolean introspects) {
+        String name, Kind kind, Selection selection, Map<String, Long> defaults, int depth, boolean introspects) {
     public Operation {
-        standing = Map.copyOf(standing);
+        defaults = Map.copyOf(defaults);
     }
 
     public enum Kind {
@@ -25,9 +25,9 @@ public record Operation(
         SUBSCRIPTION
     }
 
-    /** @throws CircularFragments when a fragment contains itself */
+    /** @throws CircularFragmentsException when a fragment contains itself */
     public static Operation of(String name, Kind kind, Selection selection, Map<String, Long> standing)
-            throws CircularFragments {
+            throws CircularFragmentsException {
         Depth depth = new Depth();
         return new Operation(name, kind, selection, standing, depth.of(selection), depth.introspects());
     }
@@ -43,7 +43,7 @@ public record Operation(
             return introspects;
         }
 
-        int of(Selection selection) throws CircularFragments {
+        int of(Selection selection) throws CircularFragmentsException {
             int deepest = 0;
             for (Field field : selection.fields()) {
                 introspects |= field.name().equals("__schema") || field.name().equals("__type");
@@ -55,7 +55,7 @@ public record Operation(
             return deepest;
         }
 
-        private int of(Fragment fragment) throws CircularFragments {
+        private int of(Fragment fragment) throws CircularFragmentsException {
             Integer before = known.putIfAbsent(fragment, BEGUN);
             if (before == null) {
                 int depth = of(fragment.selection());
@@ -63,17 +63,17 @@ public record Operation(
                 return depth;
             }
             if (before == BEGUN) {
-                throw new CircularFragments();
+                throw new CircularFragmentsException();
             }
             return before;
         }
     }
 
     /** A fragment includes itself, which would make the query infinite. */
-    public static final class CircularFragments extends Exception {
+    public static final class CircularFragmentsException extends Exception {
         private static final long serialVersionUID = 1;
 
-        CircularFragments() {
+        CircularFragmentsException() {
             super("a fragment contains itself", null, false, false);
         }
     }

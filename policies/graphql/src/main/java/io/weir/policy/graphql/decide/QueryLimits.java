@@ -2,7 +2,7 @@ package io.weir.policy.graphql.decide;
 
 import io.weir.policy.graphql.decide.Selection.Field;
 import io.weir.policy.graphql.decide.Selection.Fragment;
-import io.weir.policy.graphql.decide.Selection.Items;
+import io.weir.policy.graphql.decide.Selection.ItemCount;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ import java.util.Map;
  */
 public record QueryLimits(int depth, long cost, boolean introspection) {
     /** A requested operation with its variable values. */
-    public record Asked(Operation operation, Items.Given variables) {}
+    public record Request(Operation operation, ItemCount.Variables variables) {}
 
     /** The result of checking a request. */
     public sealed interface Verdict {}
@@ -34,9 +34,9 @@ public record QueryLimits(int depth, long cost, boolean introspection) {
     public record Introspection() implements Verdict {}
 
     /** Runs in time linear in the size of the operations. */
-    public Verdict judge(List<Asked> all) {
+    public Verdict check(List<Request> all) {
         long sum = 0;
-        for (Asked asked : all) {
+        for (Request asked : all) {
             Operation operation = asked.operation();
             if (operation.introspects() && !introspection) {
                 return new Introspection();
@@ -44,7 +44,7 @@ public record QueryLimits(int depth, long cost, boolean introspection) {
             if (operation.depth() > depth) {
                 return new TooDeep(operation.depth());
             }
-            QueryCost counted = new QueryCost(asked.variables(), operation.standing());
+            QueryCost counted = new QueryCost(asked.variables(), operation.defaults());
             sum = QueryCost.plus(sum, counted.of(operation.selection()));
         }
         return sum > cost ? new TooCostly(sum) : new Good();
@@ -56,10 +56,10 @@ public record QueryLimits(int depth, long cost, boolean introspection) {
      */
     private static final class QueryCost {
         private final Map<Fragment, Long> known = new HashMap<>();
-        private final Items.Given given;
+        private final ItemCount.Variables given;
         private final Map<String, Long> standing;
 
-        QueryCost(Items.Given given, Map<String, Long> standing) {
+        QueryCost(ItemCount.Variables given, Map<String, Long> standing) {
             this.given = given;
             this.standing = standing;
         }

@@ -23,7 +23,7 @@ public record Selection(List<Field> fields, List<Fragment> fragments) {
      * @param cost excluding its selection
      * @param items the requested count
      */
-    public record Field(String name, long cost, Items items, Selection within) {}
+    public record Field(String name, long cost, ItemCount items, Selection within) {}
 
     /** Compared by identity, because nested spreads can make structural comparison exponential. */
     public static final class Fragment {
@@ -45,10 +45,10 @@ public record Selection(List<Field> fields, List<Fragment> fragments) {
      * @param fixed the largest literal in the query; 1 if none
      * @param variables variables that also set the count
      */
-    public record Items(long fixed, List<Variable> variables) {
-        public static final Items ONE = new Items(1, List.of());
+    public record ItemCount(long fixed, List<Variable> variables) {
+        public static final ItemCount ONE = new ItemCount(1, List.of());
 
-        public Items {
+        public ItemCount {
             variables = List.copyOf(variables);
         }
 
@@ -60,7 +60,7 @@ public record Selection(List<Field> fields, List<Fragment> fragments) {
         public record Variable(String name, boolean number) {}
 
         /** A request's variable values. */
-        public interface Given {
+        public interface Variables {
             /** The item count in the variable; 0 if it has none, negative if the variable is absent. */
             long items(Variable variable);
         }
@@ -70,7 +70,7 @@ public record Selection(List<Field> fields, List<Fragment> fragments) {
          *
          * @param standing item counts from variable defaults, by name
          */
-        long of(Given given, Map<String, Long> standing) {
+        long of(Variables given, Map<String, Long> standing) {
             long most = fixed;
             for (Variable variable : variables) {
                 long items = given.items(variable);
