@@ -5,7 +5,7 @@ import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.StoredHead.Line;
 import io.weir.policy.cache.decide.ByteRanges;
-import io.weir.policy.cache.decide.Conditions;
+import io.weir.policy.cache.decide.ConditionalRequests;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.RequestHead;
 import io.weir.protocol.http.value.HttpDate;
@@ -113,11 +113,12 @@ final class CacheResponder {
         long since = CacheRequest.has(head, CacheRequest.IF_NONE_MATCH)
                 ? HttpDate.NONE
                 : CacheRequest.date(head, CacheRequest.IF_MODIFIED_SINCE, of.nowSeconds());
-        return Conditions.isUnchanged(CacheRequest.text(head, CacheRequest.IF_NONE_MATCH), since, of.validators());
+        return ConditionalRequests.isUnchanged(
+                CacheRequest.text(head, CacheRequest.IF_NONE_MATCH), since, of.validators());
     }
 
     private static boolean isSame(RequestHead head, StoredHead of) {
-        return Conditions.matchesIfRange(
+        return ConditionalRequests.matchesIfRange(
                 CacheRequest.text(head, CacheRequest.IF_RANGE),
                 CacheRequest.date(head, CacheRequest.IF_RANGE, of.nowSeconds()),
                 of.validators());

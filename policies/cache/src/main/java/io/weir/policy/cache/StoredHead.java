@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheControl.CdnCacheControl;
-import io.weir.policy.cache.decide.Conditions;
+import io.weir.policy.cache.decide.ConditionalRequests;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -198,7 +198,7 @@ record StoredHead(
 
     private boolean isNamedBy(StoredHead other) {
         String validator = other.etag.isEmpty() ? other.header("last-modified") : other.etag;
-        return Conditions.matchesIfRange(validator, other.times.lastModified(), validators());
+        return ConditionalRequests.matchesIfRange(validator, other.times.lastModified(), validators());
     }
 
     /** The date, or when it arrived. */
@@ -206,8 +206,8 @@ record StoredHead(
         return times.date() == HttpDate.NONE ? nowSeconds : times.date();
     }
 
-    Conditions.Validators validators() {
-        return new Conditions.Validators(etag, times.lastModified(), date());
+    ConditionalRequests.Validators validators() {
+        return new ConditionalRequests.Validators(etag, times.lastModified(), date());
     }
 
     /** The head to store: with the body length and without excluded headers. */

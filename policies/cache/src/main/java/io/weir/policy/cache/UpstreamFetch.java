@@ -7,7 +7,7 @@ import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.CacheControl;
-import io.weir.policy.cache.decide.Conditions;
+import io.weir.policy.cache.decide.ConditionalRequests;
 import io.weir.policy.cache.decide.Freshness;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.policy.cache.decide.Storability;
@@ -175,8 +175,8 @@ final class UpstreamFetch implements AnswerWatch {
 
     /** Handles a 304. Freshens the entry unless the 304 identifies another representation (§4.3.4). */
     private void onNotModified(CachedResponse known, StoredHead confirmation, FilterContext context) {
-        boolean other =
-                !Conditions.isConfirmed(confirmation.validators(), known.head().validators());
+        boolean other = !ConditionalRequests.isConfirmed(
+                confirmation.validators(), known.head().validators());
         CachedResponse given = other ? known : renew(known, confirmation, context);
         if (other) {
             store.drop(known);

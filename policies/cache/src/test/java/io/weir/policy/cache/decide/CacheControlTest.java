@@ -90,7 +90,7 @@ final class CacheControlTest {
             AcceptedCodings.normalize(text.toString());
             HttpDate.parse(text.toString(), 0);
             ByteRanges.parse("bytes=" + text, 10);
-            Conditions.matchesWeakly(text.toString(), "\"x\"");
+            ConditionalRequests.matchesWeakly(text.toString(), "\"x\"");
         }
     }
 }

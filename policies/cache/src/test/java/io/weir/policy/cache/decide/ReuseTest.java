@@ -79,7 +79,7 @@ final class ReuseTest {
             "A"         | "a"   | false | case counts
             """)
     void entityTags(String list, String etag, boolean expected, String reason) {
-        assertThat(Conditions.matchesWeakly(list, etag)).as(reason).isEqualTo(expected);
+        assertThat(ConditionalRequests.matchesWeakly(list, etag)).as(reason).isEqualTo(expected);
     }
 
     @ParameterizedTest

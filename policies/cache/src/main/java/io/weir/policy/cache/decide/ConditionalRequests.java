@@ -3,13 +3,13 @@ package io.weir.policy.cache.decide;
 import io.weir.protocol.http.value.HttpDate;
 
 /** Evaluates conditional requests against a stored response (RFC 9111 §4.3, RFC 9110 §13). */
-public final class Conditions {
+public final class ConditionalRequests {
     private static final String WEAK = "W/";
 
     /** RFC 9110 §8.8.2.2: a modification date this long before the response is a strong validator. */
     private static final long STRONG_AFTER_SECONDS = 60;
 
-    private Conditions() {}
+    private ConditionalRequests() {}
 
     /**
      * A response's validators.
