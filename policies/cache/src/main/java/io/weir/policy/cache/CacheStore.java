@@ -9,7 +9,7 @@ import io.weir.policy.cache.CacheStores.Authorities;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
-import io.weir.policy.cache.decide.Freshness;
+import io.weir.policy.cache.decide.CacheFreshness;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
@@ -212,9 +212,9 @@ final class CacheStore {
 
     /** The freshness lifetime in seconds. */
     long lifetime(StoredHead of) {
-        Freshness.Defaults defaults = new Freshness.Defaults(
+        CacheFreshness.Defaults defaults = new CacheFreshness.Defaults(
                 policy.heuristic().toSeconds(), policy.negative().toSeconds());
-        return Freshness.lifetime(of.control(), of.targeted(), of.times(), of.status(), of.nowSeconds(), defaults);
+        return CacheFreshness.lifetime(of.control(), of.targeted(), of.times(), of.status(), of.nowSeconds(), defaults);
     }
 
     CachePeers peering() {

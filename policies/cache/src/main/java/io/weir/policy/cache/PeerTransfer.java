@@ -7,7 +7,7 @@ import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
-import io.weir.policy.cache.decide.Freshness;
+import io.weir.policy.cache.decide.CacheFreshness;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
 import java.nio.ByteBuffer;
@@ -171,8 +171,8 @@ final class PeerTransfer implements PeerReplyListener {
 
     /** RFC 9111 §4.2.3 also applies between peers. */
     private CachedResponse entry(StoredHead of, long length, StoredBody body, String ageField) {
-        long age = Freshness.initialAge(
-                Freshness.ageValue(ageField), of.times().date(), of.nowSeconds() - arrivedAfter, of.nowSeconds());
+        long age = CacheFreshness.initialAge(
+                CacheFreshness.ageValue(ageField), of.times().date(), of.nowSeconds() - arrivedAfter, of.nowSeconds());
         PurgeTarget place = new PurgeTarget(asked.authority(), asked.target(), of.tags());
         return new CachedResponse(
                 asked.route(), place, of.kept(length), body, store.lifetime(of), age, arrivedNanos, purged);

@@ -2,8 +2,8 @@ package io.weir.policy.cache;
 
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheControl.CdnCacheControl;
+import io.weir.policy.cache.decide.CacheFreshness;
 import io.weir.policy.cache.decide.ConditionalRequests;
-import io.weir.policy.cache.decide.Freshness;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
 import io.weir.protocol.http.Octets;
@@ -32,7 +32,7 @@ record StoredHead(
         long nowSeconds,
         CacheControl control,
         boolean targeted,
-        Freshness.Times times,
+        CacheFreshness.Times times,
         String etag) {
     private static final Set<String> NEVER = Set.of(
             "age",
@@ -83,7 +83,7 @@ record StoredHead(
         CacheControl own = targetedControl(lines);
         CacheControl control = own == null ? CacheControl.parse(joined(lines, "cache-control")) : own;
         long expiry = HttpDate.parse(joined(lines, "expires"), nowSeconds);
-        Freshness.Times times = new Freshness.Times(
+        CacheFreshness.Times times = new CacheFreshness.Times(
                 HttpDate.parse(joined(lines, "date"), nowSeconds),
                 expiry == HttpDate.NONE && has(lines, "expires") ? 0 : expiry,
                 HttpDate.parse(joined(lines, "last-modified"), nowSeconds));

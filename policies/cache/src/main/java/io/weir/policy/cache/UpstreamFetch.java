@@ -7,8 +7,8 @@ import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.CacheControl;
+import io.weir.policy.cache.decide.CacheFreshness;
 import io.weir.policy.cache.decide.ConditionalRequests;
-import io.weir.policy.cache.decide.Freshness;
 import io.weir.policy.cache.decide.Reuse;
 import io.weir.policy.cache.decide.Storability;
 import io.weir.policy.cache.decide.Storability.Verdict;
@@ -208,7 +208,8 @@ final class UpstreamFetch implements AnswerWatch {
     private CachedResponse entry(StoredHead of, long length, StoredBody body, String ageField) {
         long seconds = (System.nanoTime() - requestNanos) / 1_000_000_000L;
         long now = System.currentTimeMillis() / 1000; // the body may have taken a while
-        long age = Freshness.initialAge(Freshness.ageValue(ageField), of.times().date(), now - seconds, now);
+        long age = CacheFreshness.initialAge(
+                CacheFreshness.ageValue(ageField), of.times().date(), now - seconds, now);
         PurgeTarget place = new PurgeTarget(asked.authority(), asked.target(), of.tags());
         StoredHead kept = of.kept(length);
         return new CachedResponse(asked.route(), place, kept, body, store.lifetime(of), age, System.nanoTime(), purged);

@@ -44,7 +44,7 @@ public final class Storability {
             boolean variesByAnything,
             boolean validator) {}
 
-    /** @param lifetime from {@link Freshness#lifetime} */
+    /** @param lifetime from {@link CacheFreshness#lifetime} */
     public static Verdict of(CacheControl request, Answer answer, long lifetime) {
         CacheControl control = answer.control();
         if (request.noStore()) {

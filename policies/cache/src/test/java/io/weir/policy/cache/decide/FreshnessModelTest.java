@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class FreshnessModelTest {
     private static final long NOW = 1_700_000_000;
     private static final BigInteger MAX = BigInteger.ONE.shiftLeft(31);
-    private static final Freshness.Defaults DEFAULTS = new Freshness.Defaults(600, 5);
+    private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(600, 5);
 
     private final long seed = new Random().nextLong();
     private final Random random = new Random(seed);
@@ -72,7 +72,7 @@ final class FreshnessModelTest {
     }
 
     /** §4.2.1, §4.2.2. */
-    private static BigInteger lifetime(Said said, Freshness.Times times, int status, long arrived) {
+    private static BigInteger lifetime(Said said, CacheFreshness.Times times, int status, long arrived) {
         BigInteger shared = said.least("s-maxage");
         BigInteger maxAge = said.least("max-age");
         if (shared != null || maxAge != null) {
@@ -105,10 +105,10 @@ final class FreshnessModelTest {
         int[] statuses = {200, 204, 302, 404, 500, 501};
         for (int round = 0; round < 50_000; round++) {
             Said said = said("max-age=", "s-maxage=", "public", "x");
-            Freshness.Times times = new Freshness.Times(date(500), date(500), date(100_000));
+            CacheFreshness.Times times = new CacheFreshness.Times(date(500), date(500), date(100_000));
             int status = statuses[random.nextInt(statuses.length)];
 
-            assertThat(Freshness.lifetime(CacheControl.parse(said.text()), false, times, status, NOW, DEFAULTS))
+            assertThat(CacheFreshness.lifetime(CacheControl.parse(said.text()), false, times, status, NOW, DEFAULTS))
                     .as("seed %s: [%s] %s %s", seed, said.text(), times, status)
                     .isEqualTo(lifetime(said, times, status, NOW).longValueExact());
         }

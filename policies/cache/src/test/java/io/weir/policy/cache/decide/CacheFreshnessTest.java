@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class FreshnessTest {
+final class CacheFreshnessTest {
     private static final long NOW = 1_700_000_000;
-    private static final Freshness.Defaults DEFAULTS = new Freshness.Defaults(600, 5);
+    private static final CacheFreshness.Defaults DEFAULTS = new CacheFreshness.Defaults(600, 5);
 
     @ParameterizedTest(name = "{0}, expires {1}, changed {2}, status {3}: {4}; {5}")
     @CsvSource(
@@ -33,9 +33,9 @@ final class FreshnessTest {
             ''                    |    |        | 500 | 0          | a failure says nothing about the next
             """)
     void lifetimes(String control, String expires, String changed, int status, long expected, String reason) {
-        Freshness.Times times = new Freshness.Times(NOW, at(expires), at(changed));
+        CacheFreshness.Times times = new CacheFreshness.Times(NOW, at(expires), at(changed));
 
-        assertThat(Freshness.lifetime(CacheControl.parse(control), false, times, status, NOW, DEFAULTS))
+        assertThat(CacheFreshness.lifetime(CacheControl.parse(control), false, times, status, NOW, DEFAULTS))
                 .as(reason)
                 .isEqualTo(expected);
     }
@@ -46,9 +46,9 @@ final class FreshnessTest {
 
     @Test
     void targetedFieldsLeaveExpiresOut() {
-        Freshness.Times times = new Freshness.Times(NOW, NOW + 99, HttpDate.NONE);
+        CacheFreshness.Times times = new CacheFreshness.Times(NOW, NOW + 99, HttpDate.NONE);
 
-        assertThat(Freshness.lifetime(CacheControl.NONE, true, times, 200, NOW, DEFAULTS))
+        assertThat(CacheFreshness.lifetime(CacheControl.NONE, true, times, 200, NOW, DEFAULTS))
                 .isZero();
     }
 
@@ -72,7 +72,7 @@ final class FreshnessTest {
                     .max(BigInteger.ZERO);
             BigInteger corrected = BigInteger.valueOf(ageValue).add(delay);
 
-            assertThat(Freshness.initialAge(ageValue, date, request, response))
+            assertThat(CacheFreshness.initialAge(ageValue, date, request, response))
                     .as("seed %s", seed)
                     .isEqualTo(apparent.max(corrected).longValueExact());
         }
@@ -114,6 +114,6 @@ final class FreshnessTest {
     @ParameterizedTest
     @CsvSource({"5, 5", "-5, 0", "x, 0", "'7, 9', 7", "1.5, 0", "'', 0", "99999999999, 2147483648"})
     void ageFields(String text, long seconds) {
-        assertThat(Freshness.ageValue(text)).isEqualTo(seconds);
+        assertThat(CacheFreshness.ageValue(text)).isEqualTo(seconds);
     }
 }

@@ -3,11 +3,11 @@ package io.weir.policy.cache.decide;
 import io.weir.protocol.http.value.HttpDate;
 
 /** Freshness lifetime and age of a response (RFC 9111 §4.2), in seconds. */
-public final class Freshness {
+public final class CacheFreshness {
     /** §4.2.2: the divisor for the time since the last modification. */
     private static final int HEURISTIC_PART = 10;
 
-    private Freshness() {}
+    private CacheFreshness() {}
 
     /**
      * A response's date headers.
