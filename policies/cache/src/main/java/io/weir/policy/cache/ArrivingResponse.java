@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.LiveAnswer;
-import io.weir.policy.cache.decide.Reuse;
+import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.nio.ByteBuffer;
@@ -35,7 +35,7 @@ record ArrivingResponse(
     /** Whether it also satisfies this request. */
     boolean fits(CacheRequest asked, RequestHead head) {
         return !body.isAborted()
-                && Reuse.of(asked.control(), entry.at(System.nanoTime())) == Reuse.FRESH
+                && CacheReuse.of(asked.control(), entry.at(System.nanoTime())) == CacheReuse.FRESH
                 && isFor(head);
     }
 

@@ -5,7 +5,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.InvalidationFilter.Invalidation;
 import io.weir.policy.cache.UpstreamFetch.HeadFetch;
-import io.weir.policy.cache.decide.Reuse;
+import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
@@ -93,8 +93,8 @@ public final class CacheFilter implements Filter {
     }
 
     private Outcome decide(FilterContext exchange, CacheRequest asked, CachedResponse stored, int waits, String why) {
-        Reuse.Stored known = stored.at(System.nanoTime());
-        return switch (Reuse.of(asked.control(), known)) {
+        CacheReuse.Stored known = stored.at(System.nanoTime());
+        return switch (CacheReuse.of(asked.control(), known)) {
             case FRESH -> serve(exchange, asked, stored, true, waits, why);
             case STALE -> serve(exchange, asked, stored, false, waits, why);
             case STALE_REFRESH -> {
@@ -178,7 +178,8 @@ public final class CacheFilter implements Filter {
     /** A usable entry that another loop stored between this lookup and the start of the fetch, or null. */
     private @Nullable CachedResponse storedMeanwhile(FilterContext exchange, CacheRequest asked) {
         CachedResponse stored = store.find(asked, exchange.head());
-        boolean fresh = stored != null && Reuse.of(asked.control(), stored.at(System.nanoTime())) == Reuse.FRESH;
+        boolean fresh =
+                stored != null && CacheReuse.of(asked.control(), stored.at(System.nanoTime())) == CacheReuse.FRESH;
         return fresh ? stored : null;
     }
 

@@ -3,7 +3,7 @@ package io.weir.policy.cache;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.CacheControl;
-import io.weir.policy.cache.decide.Reuse;
+import io.weir.policy.cache.decide.CacheReuse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,8 +122,8 @@ final class CachedResponse implements CacheValue {
         return initialAge + Math.max(0, nowNanos - arrivedNanos) / NANOS;
     }
 
-    Reuse.Stored at(long nowNanos) {
-        return new Reuse.Stored(head.control(), age(nowNanos), lifetime);
+    CacheReuse.Stored at(long nowNanos) {
+        return new CacheReuse.Stored(head.control(), age(nowNanos), lifetime);
     }
 
     long lifetime() {

@@ -4,7 +4,7 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.PeerBook.CachePeer;
 import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
-import io.weir.policy.cache.decide.Reuse;
+import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
@@ -76,8 +76,8 @@ public final class PeerCacheServer implements Filter {
         CacheStore store = question.store;
         CachedResponse stored = store.find(question.asked, exchange.head());
         if (stored != null) {
-            Reuse reuse = Reuse.of(question.asked.control(), stored.at(System.nanoTime()));
-            if (reuse == Reuse.FRESH || reuse == Reuse.STALE) {
+            CacheReuse reuse = CacheReuse.of(question.asked.control(), stored.at(System.nanoTime()));
+            if (reuse == CacheReuse.FRESH || reuse == CacheReuse.STALE) {
                 Outcome given = serve(exchange, question, stored);
                 if (given == Outcome.ANSWERED) {
                     return given;

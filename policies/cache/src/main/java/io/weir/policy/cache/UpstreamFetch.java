@@ -8,8 +8,8 @@ import io.weir.policy.cache.GrowingBody.BodyAccumulator;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.policy.cache.decide.CacheFreshness;
+import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.policy.cache.decide.ConditionalRequests;
-import io.weir.policy.cache.decide.Reuse;
 import io.weir.policy.cache.decide.Storability;
 import io.weir.policy.cache.decide.Storability.Verdict;
 import io.weir.protocol.http.ParsedResponse;
@@ -110,7 +110,7 @@ final class UpstreamFetch implements AnswerWatch {
             onNotModified(known, arrived, context);
             return true;
         }
-        if (Reuse.isFailure(arrived.status()) && servesStale(arrived.status(), context)) {
+        if (CacheReuse.isFailure(arrived.status()) && servesStale(arrived.status(), context)) {
             return true;
         }
         Verdict verdict = verdict(arrived);
@@ -224,7 +224,9 @@ final class UpstreamFetch implements AnswerWatch {
     boolean servesStale(int status, FilterContext context) {
         CachedResponse known = stale;
         CacheControl request = asked.control();
-        if (known == null || store.isPurged(known) || !Reuse.mayServeOnError(request, known.at(System.nanoTime()))) {
+        if (known == null
+                || store.isPurged(known)
+                || !CacheReuse.mayServeOnError(request, known.at(System.nanoTime()))) {
             return false;
         }
         store.stats.stale.increment();
@@ -314,7 +316,7 @@ final class UpstreamFetch implements AnswerWatch {
             if (confirms) {
                 return fetch.onHead(parsed, context);
             }
-            if (Reuse.isFailure(arrived.status()) && fetch.servesStale(arrived.status(), context)) {
+            if (CacheReuse.isFailure(arrived.status()) && fetch.servesStale(arrived.status(), context)) {
                 return true;
             }
             if (arrived.status() == 200 && stale != null) {

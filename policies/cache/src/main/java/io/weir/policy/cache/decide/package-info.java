@@ -1,4 +1,4 @@
-/** Shared cache rules (RFC 9111, 5861, 9211, 9213) as pure functions. Start with {@code Reuse}. */
+/** Shared cache rules (RFC 9111, 5861, 9211, 9213) as pure functions. Start with {@code CacheReuse}. */
 @NullMarked
 package io.weir.policy.cache.decide;
 

@@ -154,18 +154,20 @@ final class FreshnessModelTest {
                     said("no-cache", "must-revalidate", "proxy-revalidate", "s-maxage=", "stale-while-revalidate=");
             long age = random.nextInt(400);
             long lifetime = random.nextInt(4) == 0 ? age : random.nextInt(400);
-            Reuse reuse = Reuse.of(
+            CacheReuse reuse = CacheReuse.of(
                     CacheControl.parse(asked.text()),
-                    new Reuse.Stored(CacheControl.parse(stored.text()), age, lifetime));
+                    new CacheReuse.Stored(CacheControl.parse(stored.text()), age, lifetime));
             boolean allowed = mayBeSent(asked, stored, BigInteger.valueOf(age), BigInteger.valueOf(lifetime), true);
             Object description = "seed %s: asked [%s] stored [%s] %s of %s: %s"
                     .formatted(seed, asked.text(), stored.text(), age, lifetime, reuse);
 
-            assertThat(reuse == Reuse.FRESH || reuse == Reuse.STALE || reuse == Reuse.STALE_REFRESH)
+            assertThat(reuse == CacheReuse.FRESH || reuse == CacheReuse.STALE || reuse == CacheReuse.STALE_REFRESH)
                     .as("%s", description)
                     .isEqualTo(allowed);
-            assertThat(reuse == Reuse.NOTHING).as("%s", description).isEqualTo(!allowed && asked.has("only-if-cached"));
-            assertThat(reuse == Reuse.FRESH).as("%s", description).isEqualTo(allowed && lifetime > age);
+            assertThat(reuse == CacheReuse.NOTHING)
+                    .as("%s", description)
+                    .isEqualTo(!allowed && asked.has("only-if-cached"));
+            assertThat(reuse == CacheReuse.FRESH).as("%s", description).isEqualTo(allowed && lifetime > age);
         }
     }
 

@@ -36,10 +36,10 @@ final class ReuseTest {
             only-if-cached              | ''                            | 9  | 10 | FRESH         | §5.2.1.7
             only-if-cached, max-stale=5 | ''                            | 11 | 10 | STALE         | §5.2.1.7
             """)
-    void whatIsDone(String request, String stored, long age, long lifetime, Reuse expected, String reason) {
-        Reuse.Stored known = new Reuse.Stored(CacheControl.parse(stored), age, lifetime);
+    void whatIsDone(String request, String stored, long age, long lifetime, CacheReuse expected, String reason) {
+        CacheReuse.Stored known = new CacheReuse.Stored(CacheControl.parse(stored), age, lifetime);
 
-        assertThat(Reuse.of(CacheControl.parse(request), known)).as(reason).isEqualTo(expected);
+        assertThat(CacheReuse.of(CacheControl.parse(request), known)).as(reason).isEqualTo(expected);
     }
 
     @ParameterizedTest(name = "asked [{0}], stored [{1}], age {2} of 10: {3}; {4}")
@@ -56,9 +56,9 @@ final class ReuseTest {
             ''               | ''                                | 5  | true  | it is still fresh
             """)
     void whatIsBetterThanAnError(String request, String stored, long age, boolean expected, String reason) {
-        Reuse.Stored known = new Reuse.Stored(CacheControl.parse(stored), age, 10);
+        CacheReuse.Stored known = new CacheReuse.Stored(CacheControl.parse(stored), age, 10);
 
-        assertThat(Reuse.mayServeOnError(CacheControl.parse(request), known))
+        assertThat(CacheReuse.mayServeOnError(CacheControl.parse(request), known))
                 .as(reason)
                 .isEqualTo(expected);
     }

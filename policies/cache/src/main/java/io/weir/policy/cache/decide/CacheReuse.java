@@ -1,7 +1,7 @@
 package io.weir.policy.cache.decide;
 
 /** Decides how a stored response may be used (RFC 9111 §4, §5.2.1; RFC 5861). */
-public enum Reuse {
+public enum CacheReuse {
     /** Serve it. */
     FRESH,
     /** Serve it stale, as the client permits. */
@@ -34,12 +34,12 @@ public enum Reuse {
     }
 
     /** @param request derived from {@code Pragma} if {@code Cache-Control} is absent (§5.4) */
-    public static Reuse of(CacheControl request, Stored stored) {
-        Reuse found = unless(request, stored);
+    public static CacheReuse of(CacheControl request, Stored stored) {
+        CacheReuse found = unless(request, stored);
         return found == ASK && request.onlyIfCached() ? NOTHING : found;
     }
 
-    private static Reuse unless(CacheControl request, Stored stored) {
+    private static CacheReuse unless(CacheControl request, Stored stored) {
         // A reload sends max-age=0, which must apply even within the first second.
         boolean tooOld = request.maxAge() == 0 || request.maxAge() > 0 && stored.age() > request.maxAge();
         boolean notLongEnough = request.minFresh() >= 0 && stored.lifetime() - stored.age() < request.minFresh();
