@@ -1,6 +1,6 @@
 package io.weir.policy.cache;
 
-import io.weir.policy.cache.decide.Selecting;
+import io.weir.policy.cache.decide.VaryNormalizer;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
 import java.util.Arrays;
@@ -82,7 +82,7 @@ final class Variants implements CacheValue {
     static String values(List<HeaderName> names, RequestHead head) {
         StringBuilder values = new StringBuilder();
         for (HeaderName name : names) {
-            values.append('\n').append(Selecting.normalize(name.toString(), head.joined(name, ", ")));
+            values.append('\n').append(VaryNormalizer.normalize(name.toString(), head.joined(name, ", ")));
         }
         return values.toString();
     }

@@ -3,7 +3,7 @@ package io.weir.policy.cache.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.cache.decide.CacheControl.CdnCacheControl;
-import io.weir.policy.cache.decide.Selecting.AcceptedCodings;
+import io.weir.policy.cache.decide.VaryNormalizer.AcceptedCodings;
 import io.weir.protocol.http.value.HttpDate;
 import java.util.Random;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.weir.policy.cache.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.policy.cache.decide.Selecting.AcceptedCodings;
+import io.weir.policy.cache.decide.VaryNormalizer.AcceptedCodings;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Normalizes the request headers named by {@code Vary}, so that equivalent values match (RFC 9111 §4.1). */
-public final class Selecting {
-    private Selecting() {}
+public final class VaryNormalizer {
+    private VaryNormalizer() {}
 
     /**
      * Strips spaces only from known lists, and folds case only for known case-insensitive headers.
