@@ -2,7 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.config.model.Listener;
 import io.weir.config.parse.Quantities;
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.CertificateRules.KeyKind;
 import io.weir.node.decide.certificate.Expiry;
 import io.weir.node.state.CertificateDesk;
@@ -188,7 +188,7 @@ final class CertificateResource {
                     leaf == null ? "" : String.valueOf(leaf.getSubjectX500Principal()),
                     leaf == null ? "" : String.valueOf(leaf.getIssuerX500Principal()),
                     leaf == null ? "" : leaf.getSerialNumber().toString(16),
-                    leaf == null ? List.of() : CertificateNames.of(leaf).all(),
+                    leaf == null ? List.of() : CertificateHosts.of(leaf).all(),
                     leaf == null ? "" : KeyKind.of(leaf.getPublicKey()).toString(),
                     status.chain().stream()
                             .map(one -> String.valueOf(one.getSubjectX500Principal()))

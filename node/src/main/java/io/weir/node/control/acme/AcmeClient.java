@@ -3,7 +3,7 @@ package io.weir.node.control.acme;
 import io.weir.config.model.Certificate.AcmeKey;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.certificates.AcmeChallenges;
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.state.Secrets;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -166,7 +166,7 @@ final class AcmeClient {
 
     private static Issued issued(Certificate certificate, KeyPair keys, Acme terms) throws AcmeException, OrderFailure {
         certificate.download();
-        CertificateNames names = CertificateNames.of(certificate.getCertificate());
+        CertificateHosts names = CertificateHosts.of(certificate.getCertificate());
         for (String host : terms.hosts()) {
             if (!names.covers(host)) {
                 throw new OrderFailure("the issued certificate does not cover " + host);

@@ -6,7 +6,7 @@ import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.OrderCourse;
 import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
 import io.weir.node.decide.certificate.Validity;
@@ -66,7 +66,7 @@ final class OrderAttempt {
     private static Instant due(OrderCourse course, Acme terms, Optional<CertificateMaterial> held) {
         boolean covers = held.isPresent()
                 && terms.hosts().stream()
-                        .allMatch(CertificateNames.of(held.get().leaf())::covers);
+                        .allMatch(CertificateHosts.of(held.get().leaf())::covers);
         return course.due(OrderTerms.of(terms), held.map(material -> Validity.of(material.chain())), covers);
     }
 

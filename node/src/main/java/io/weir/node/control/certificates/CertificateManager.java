@@ -6,7 +6,7 @@ import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.Coverage;
 import io.weir.node.decide.certificate.Coverage.Provability;
 import io.weir.node.state.CertificateDesk;
@@ -185,13 +185,13 @@ public final class CertificateManager implements CertificateDesk {
 
     @Override
     public List<String> warnings(GatewayConfig document) {
-        Map<String, CertificateNames> names = new HashMap<>();
+        Map<String, CertificateHosts> names = new HashMap<>();
         for (Certificate one : document.certificates()) {
             CertificateMaterial material = certificates.current(one.name());
             if (one.source() instanceof Certificate.Source.Acme acme) {
-                names.put(one.name(), new CertificateNames(Set.copyOf(acme.hosts()), Set.of()));
+                names.put(one.name(), new CertificateHosts(Set.copyOf(acme.hosts()), Set.of()));
             } else if (material != null) {
-                names.put(one.name(), CertificateNames.of(material.leaf()));
+                names.put(one.name(), CertificateHosts.of(material.leaf()));
             }
         }
         List<String> lines = new ArrayList<>(Coverage.uncovered(document, names));

@@ -7,7 +7,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.tls.CertificateTable;
 import io.weir.node.decide.tls.CertificateTable.CoveredNames;
 import io.weir.node.decide.tls.ClientHello.KeyType;
@@ -38,7 +38,7 @@ final class ServerCertificate {
     ServerCertificate(CertificateMaterial material, SslContext context) {
         this.material = material;
         this.context = context;
-        this.names = new CoveredNames(CertificateNames.of(material.leaf()));
+        this.names = new CoveredNames(CertificateHosts.of(material.leaf()));
         this.key = KeyType.of(material.leaf().getPublicKey());
         CLEANER.register(this, () -> ReferenceCountUtil.release(context));
     }

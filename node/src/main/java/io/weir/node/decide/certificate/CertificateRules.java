@@ -81,7 +81,7 @@ public final class CertificateRules {
     }
 
     private static Optional<String> names(X509Certificate leaf) {
-        return CertificateNames.of(leaf).isEmpty()
+        return CertificateHosts.of(leaf).isEmpty()
                 ? Optional.of("covers no name: it has no subjectAltName with a DNS name or an address, and clients do"
                         + " not look at the common name")
                 : Optional.empty();

@@ -25,7 +25,7 @@ public final class Coverage {
      *
      * @param names the hosts of each available certificate, by its name
      */
-    public static List<String> uncovered(GatewayConfig document, Map<String, CertificateNames> names) {
+    public static List<String> uncovered(GatewayConfig document, Map<String, CertificateHosts> names) {
         List<String> lines = new ArrayList<>();
         for (Listener listener : document.listeners()) {
             listener.tls()
@@ -39,11 +39,11 @@ public final class Coverage {
             GatewayConfig document,
             Listener listener,
             ListenerTls tls,
-            Map<String, CertificateNames> names,
+            Map<String, CertificateHosts> names,
             List<String> lines) {
-        List<CertificateNames> shown = new ArrayList<>();
+        List<CertificateHosts> shown = new ArrayList<>();
         for (String certificate : tls.certificates()) {
-            CertificateNames covered = names.get(certificate);
+            CertificateHosts covered = names.get(certificate);
             if (covered == null) {
                 // Not issued yet, so coverage is unknown.
                 return;
@@ -72,7 +72,7 @@ public final class Coverage {
         return hosts;
     }
 
-    private static boolean covers(CertificateNames names, String host) {
+    private static boolean covers(CertificateHosts names, String host) {
         return host.startsWith("*.") ? names.wildcards().contains(host.substring(1)) : names.covers(host);
     }
 

@@ -1,6 +1,6 @@
 package io.weir.node.decide.tls;
 
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.tls.ClientHello.KeyType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -88,11 +88,11 @@ public final class CertificateTable<C> {
 
     /** The hosts that a certificate covers, for allocation-free lookups on the request path. Immutable. */
     public static final class CoveredNames {
-        private final CertificateNames names;
+        private final CertificateHosts names;
         private final NameBytes exact;
         private final NameBytes suffixes;
 
-        public CoveredNames(CertificateNames names) {
+        public CoveredNames(CertificateHosts names) {
             this.names = names;
             exact = new NameBytes(bytes(names.exact()));
             suffixes = new NameBytes(bytes(names.wildcards()));
@@ -123,7 +123,7 @@ public final class CertificateTable<C> {
             return dot > start && suffixes.contains(buffer, dot, last);
         }
 
-        public CertificateNames names() {
+        public CertificateHosts names() {
             return names;
         }
 

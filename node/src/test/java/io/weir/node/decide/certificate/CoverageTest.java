@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class CoverageTest {
-    private static final CertificateNames EXACT = new CertificateNames(Set.of("shop.test", "10.0.0.1"), Set.of());
-    private static final CertificateNames WILD = new CertificateNames(Set.of(), Set.of(".api.test"));
+    private static final CertificateHosts EXACT = new CertificateHosts(Set.of("shop.test", "10.0.0.1"), Set.of());
+    private static final CertificateHosts WILD = new CertificateHosts(Set.of(), Set.of(".api.test"));
 
     @ParameterizedTest
     @CsvSource({
@@ -54,7 +54,7 @@ final class CoverageTest {
 
     @Test
     void hostsThatNothingCoversAreNamedForEachListenerThatTakesThem() {
-        Map<String, CertificateNames> names = Map.of("exact", EXACT, "wild", WILD);
+        Map<String, CertificateHosts> names = Map.of("exact", EXACT, "wild", WILD);
         assertThat(Coverage.uncovered(document("certificates: [exact, wild]"), names))
                 .containsExactly("listener secure: no certificate covers *.shop.test; its clients get 421");
         assertThat(Coverage.uncovered(document("certificates: [exact], strict-sni: true"), names))

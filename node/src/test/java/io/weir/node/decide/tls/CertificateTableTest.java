@@ -2,7 +2,7 @@ package io.weir.node.decide.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.tls.CertificateTable.CoveredNames;
 import io.weir.node.decide.tls.ClientHello.KeyType;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ class CertificateTableTest {
             for (String host : hosts) {
                 (host.startsWith("*") ? wildcards : exact).add(host.startsWith("*") ? host.substring(1) : host);
             }
-            return new Sample(name, key, new CoveredNames(new CertificateNames(exact, wildcards)));
+            return new Sample(name, key, new CoveredNames(new CertificateHosts(exact, wildcards)));
         }
     }
 

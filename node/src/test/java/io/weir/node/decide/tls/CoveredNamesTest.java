@@ -2,7 +2,7 @@ package io.weir.node.decide.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.certificate.CertificateNames;
+import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.tls.CertificateTable.CoveredNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CoveredNamesTest {
     private static final CoveredNames NAMES = new CoveredNames(
-            new CertificateNames(Set.of("example.com", "10.0.0.1"), Set.of(".example.com", ".sub.example.com")));
+            new CertificateHosts(Set.of("example.com", "10.0.0.1"), Set.of(".example.com", ".sub.example.com")));
 
     private static boolean covers(CoveredNames names, String host) {
         byte[] bytes = ("xx" + host + "yy").getBytes(StandardCharsets.ISO_8859_1);
@@ -55,7 +55,7 @@ class CoveredNamesTest {
                 (random.nextBoolean() ? exact : wildcards).add(random.nextBoolean() ? name : "." + name);
             }
             wildcards.removeIf(name -> !name.startsWith("."));
-            CertificateNames slow = new CertificateNames(exact, wildcards);
+            CertificateHosts slow = new CertificateHosts(exact, wildcards);
             CoveredNames fast = new CoveredNames(slow);
             for (int i = 0; i < 50; i++) {
                 String host = name(random, labels);

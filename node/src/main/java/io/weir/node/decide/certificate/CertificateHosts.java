@@ -15,17 +15,17 @@ import java.util.TreeSet;
  * @param exact lower case; addresses in Java's text form
  * @param wildcards the suffixes after {@code *}, e.g. {@code .example.com}
  */
-public record CertificateNames(Set<String> exact, Set<String> wildcards) {
+public record CertificateHosts(Set<String> exact, Set<String> wildcards) {
     private static final int DNS = 2;
     private static final int ADDRESS = 7;
 
-    public CertificateNames {
+    public CertificateHosts {
         exact = Set.copyOf(exact);
         wildcards = Set.copyOf(wildcards);
     }
 
     /** Empty if the extension is missing or unreadable. */
-    public static CertificateNames of(X509Certificate certificate) {
+    public static CertificateHosts of(X509Certificate certificate) {
         Set<String> exact = new TreeSet<>();
         Set<String> wildcards = new TreeSet<>();
         for (List<?> entry : alternatives(certificate)) {
@@ -39,7 +39,7 @@ public record CertificateNames(Set<String> exact, Set<String> wildcards) {
                 exact.add(name);
             }
         }
-        return new CertificateNames(exact, wildcards);
+        return new CertificateHosts(exact, wildcards);
     }
 
     private static Collection<List<?>> alternatives(X509Certificate certificate) {
