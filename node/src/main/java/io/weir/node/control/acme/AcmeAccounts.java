@@ -4,7 +4,7 @@ import io.weir.config.model.Certificate.ExternalAccount;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
+import io.weir.node.decide.certificate.OrderCourse.OrderFingerprint;
 import io.weir.node.state.Secrets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -44,7 +44,7 @@ final class AcmeAccounts {
     }
 
     private static RecordId id(Acme terms) {
-        return new RecordId(KIND, OrderTerms.account(terms));
+        return new RecordId(KIND, OrderFingerprint.account(terms));
     }
 
     /** Logs in with the stored account, creating one if needed. */

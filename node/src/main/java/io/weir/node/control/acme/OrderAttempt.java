@@ -8,7 +8,7 @@ import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.OrderCourse;
-import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
+import io.weir.node.decide.certificate.OrderCourse.OrderFingerprint;
 import io.weir.node.decide.certificate.Validity;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.time.Instant;
@@ -67,7 +67,7 @@ final class OrderAttempt {
         boolean covers = held.isPresent()
                 && terms.hosts().stream()
                         .allMatch(CertificateHosts.of(held.get().leaf())::covers);
-        return course.due(OrderTerms.of(terms), held.map(material -> Validity.of(material.chain())), covers);
+        return course.due(OrderFingerprint.of(terms), held.map(material -> Validity.of(material.chain())), covers);
     }
 
     /** Orders unless another node has done so meanwhile. Does nothing without a majority. */
@@ -92,7 +92,7 @@ final class OrderAttempt {
     }
 
     private Outcome attempt(String name, Acme terms, OrderCourse course) throws OrderFailure, InterruptedException {
-        OrderCourse begun = course.begin(OrderTerms.of(terms), clock.instant(), jitter.getAsDouble());
+        OrderCourse begun = course.begin(OrderFingerprint.of(terms), clock.instant(), jitter.getAsDouble());
         history.put(name, begun);
         try {
             return order(name, terms, begun);
@@ -108,7 +108,7 @@ final class OrderAttempt {
         for (String name : history.names()) {
             if (!declared.contains(name)) {
                 Optional<Validity> held = held(name);
-                if (history.get(name).isOver(held, clock.instant())) {
+                if (history.get(name).isObsolete(held, clock.instant())) {
                     LOG.info("certificate {}: expired and no longer configured; removed", name);
                     kept.remove(Origin.ACME, name);
                     history.forget(name);
@@ -132,7 +132,7 @@ final class OrderAttempt {
             await(kept.store(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
             Validity validity =
                     Validity.of(kept.get(Origin.ACME, name).orElseThrow().chain());
-            history.put(name, begun.succeeded(OrderTerms.of(terms), clock.instant(), validity));
+            history.put(name, begun.succeeded(OrderFingerprint.of(terms), clock.instant(), validity));
             LOG.info(
                     "certificate {}: issued, valid until {}; renewal starts at {}",
                     name,

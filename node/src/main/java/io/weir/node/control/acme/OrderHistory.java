@@ -47,7 +47,7 @@ final class OrderHistory {
     }
 
     CompletionStage<WriteQuorum> requestRenewal(String certificate) {
-        return vault.put(id(certificate), bytes(get(certificate).asked()));
+        return vault.put(id(certificate), bytes(get(certificate).renewalRequested()));
     }
 
     /** Names of the certificates that have order state. */

@@ -8,7 +8,7 @@ import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.Coverage;
-import io.weir.node.decide.certificate.Coverage.Provability;
+import io.weir.node.decide.certificate.Coverage.ChallengeListeners;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
@@ -195,7 +195,7 @@ public final class CertificateManager implements CertificateDesk {
             }
         }
         List<String> lines = new ArrayList<>(Coverage.uncovered(document, names));
-        lines.addAll(Provability.doubts(document));
+        lines.addAll(ChallengeListeners.warnings(document));
         return lines;
     }
 

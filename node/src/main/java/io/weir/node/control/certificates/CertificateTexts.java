@@ -39,7 +39,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
     /** Assembles the certificate and checks that it can be served at {@code now}. */
     CertificateMaterial validate(String name, Instant now) throws UnusableCertificateException {
         CertificateMaterial material = assemble(name, now);
-        Optional<String> problem = CertificateRules.untimely(material.chain(), now);
+        Optional<String> problem = CertificateRules.validityProblem(material.chain(), now);
         if (problem.isPresent()) {
             throw new UnusableCertificateException(problem.get());
         }
@@ -79,7 +79,7 @@ record CertificateTexts(Named chain, Named key, Named ocsp) {
     /** A warning about a usable certificate, or empty. */
     String warning(CertificateMaterial assembled, Instant now) {
         List<String> remarks = new ArrayList<>();
-        CertificateRules.untimely(assembled.chain(), now).ifPresent(remarks::add);
+        CertificateRules.validityProblem(assembled.chain(), now).ifPresent(remarks::add);
         if (ocsp.content().length > 0 && assembled.ocsp().length == 0) {
             remarks.add(ocsp.what() + " is too old to be stapled");
         }

@@ -25,11 +25,11 @@ public final class CertificateRules {
      * @return the problem, worded to follow the certificate's name; empty if none
      */
     public static Optional<String> problem(List<X509Certificate> chain) {
-        return weak(chain).or(() -> powers(chain)).or(() -> names(chain.get(0)));
+        return weak(chain).or(() -> usageProblem(chain)).or(() -> names(chain.get(0)));
     }
 
     /** Checks the validity periods at {@code now}. */
-    public static Optional<String> untimely(List<X509Certificate> chain, Instant now) {
+    public static Optional<String> validityProblem(List<X509Certificate> chain, Instant now) {
         for (X509Certificate one : chain) {
             if (isRoot(chain, one)) {
                 continue;
@@ -37,10 +37,10 @@ public final class CertificateRules {
             Instant from = one.getNotBefore().toInstant();
             Instant until = one.getNotAfter().toInstant();
             if (now.isAfter(until)) {
-                return Optional.of(who(chain, one) + "expired at " + until);
+                return Optional.of(describe(chain, one) + "expired at " + until);
             }
             if (now.isBefore(from)) {
-                return Optional.of(who(chain, one) + "is not valid before " + from);
+                return Optional.of(describe(chain, one) + "is not valid before " + from);
             }
         }
         return Optional.empty();
@@ -50,10 +50,10 @@ public final class CertificateRules {
         for (X509Certificate one : chain) {
             Optional<String> key = KeyKind.of(one.getPublicKey()).weakness();
             if (key.isPresent()) {
-                return Optional.of(who(chain, one) + "has a weak key: " + key.get());
+                return Optional.of(describe(chain, one) + "has a weak key: " + key.get());
             }
             if (!isRoot(chain, one) && isWeakSignature(one.getSigAlgName())) {
-                return Optional.of(who(chain, one) + "is signed with " + one.getSigAlgName()
+                return Optional.of(describe(chain, one) + "is signed with " + one.getSigAlgName()
                         + ", which can be forged (expected SHA-256 or better)");
             }
         }
@@ -70,11 +70,11 @@ public final class CertificateRules {
         return upper.startsWith("SHA1") || upper.startsWith("MD5") || upper.startsWith("MD2");
     }
 
-    private static Optional<String> powers(List<X509Certificate> chain) {
+    private static Optional<String> usageProblem(List<X509Certificate> chain) {
         for (X509Certificate issuer : chain.subList(1, chain.size())) {
             if (issuer.getBasicConstraints() < 0) {
                 return Optional.of(
-                        who(chain, issuer) + "signs the previous certificate, but is not a certificate authority");
+                        describe(chain, issuer) + "signs the previous certificate, but is not a certificate authority");
             }
         }
         return Optional.empty();
@@ -87,7 +87,7 @@ public final class CertificateRules {
                 : Optional.empty();
     }
 
-    private static String who(List<X509Certificate> chain, X509Certificate one) {
+    private static String describe(List<X509Certificate> chain, X509Certificate one) {
         return one.equals(chain.get(0)) ? "" : "its issuer \"" + one.getSubjectX500Principal() + "\" ";
     }
 

@@ -80,11 +80,11 @@ public final class Coverage {
      * Warns if the configuration lacks the listeners that its ACME challenges need. This is not an error, since a proxy in
      * front may forward challenges, but issuance will probably fail.
      */
-    public static final class Provability {
-        private Provability() {}
+    public static final class ChallengeListeners {
+        private ChallengeListeners() {}
 
         /** One warning per certificate whose challenge no listener can serve directly. */
-        public static List<String> doubts(GatewayConfig document) {
+        public static List<String> warnings(GatewayConfig document) {
             boolean plain = document.listeners().stream()
                     .anyMatch(one -> one.tls().isEmpty() && one.tcp().isEmpty());
             boolean secure =

@@ -13,8 +13,8 @@ import java.util.TreeSet;
  * The replicated order state of one certificate. An attempt counts as failed from its start: if its node dies, the next
  * one backs off, so an order that crashes nodes cannot crash them all at once.
  *
- * @param terms {@link OrderTerms#all} of the last attempt; empty if none
- * @param heldTerms {@link OrderTerms#result} of the last success; empty if none
+ * @param terms {@link OrderFingerprint#all} of the last attempt; empty if none
+ * @param heldTerms {@link OrderFingerprint#result} of the last success; empty if none
  * @param failures attempts since the last success, including the current one
  * @param since when the last attempt began
  * @param ordering whether it is presumed to be running
@@ -48,7 +48,7 @@ public record OrderCourse(
      * @param held the current certificate's validity, if any
      * @param covers whether it covers all hosts
      */
-    public Instant due(OrderTerms wanted, Optional<Validity> held, boolean covers) {
+    public Instant due(OrderFingerprint wanted, Optional<Validity> held, boolean covers) {
         boolean fits = covers && (heldTerms.isEmpty() || heldTerms.equals(wanted.result()));
         Instant needed = fits && held.isPresent() ? held.get().renewal() : Instant.EPOCH;
         Instant allowed = terms.equals(wanted.all()) ? notBefore : Instant.EPOCH;
@@ -56,24 +56,25 @@ public record OrderCourse(
     }
 
     /** Forces an immediate order, regardless of the current certificate and backoff. */
-    public OrderCourse asked() {
+    public OrderCourse renewalRequested() {
         return new OrderCourse(terms, ASKED, failures, since, ordering, Instant.EPOCH, problem);
     }
 
     /** Whether the state of an unconfigured certificate can be deleted. Until then it may be configured again. */
-    public boolean isOver(Optional<Validity> held, Instant now) {
+    public boolean isObsolete(Optional<Validity> held, Instant now) {
         return now.isAfter(since.plus(REMEMBERED))
                 && held.map(Validity::until).orElse(Instant.EPOCH).isBefore(now);
     }
 
     /** @param jitter from 0 to 1, so that clusters that failed together do not retry together */
-    public OrderCourse begin(OrderTerms wanted, Instant now, double jitter) {
+    public OrderCourse begin(OrderFingerprint wanted, Instant now, double jitter) {
         int attempt = terms.equals(wanted.all()) ? Math.min(failures, Integer.MAX_VALUE - 1) + 1 : 1;
-        return new OrderCourse(wanted.all(), heldTerms, attempt, now, true, now.plus(pause(attempt, jitter)), problem);
+        return new OrderCourse(
+                wanted.all(), heldTerms, attempt, now, true, now.plus(backoff(attempt, jitter)), problem);
     }
 
     /** The backoff: one minute, tripling up to six hours, plus up to 25% jitter. */
-    static Duration pause(int failures, double jitter) {
+    static Duration backoff(int failures, double jitter) {
         Duration wait = FIRST_WAIT;
         for (int i = 1; i < failures && wait.compareTo(MAX_WAIT) < 0; i++) {
             wait = wait.multipliedBy(FACTOR);
@@ -88,7 +89,7 @@ public record OrderCourse(
      * @param retryAfter the server's retry time, capped at one day
      */
     public OrderCourse failed(Instant now, String why, Optional<Instant> retryAfter, double jitter) {
-        Instant next = now.plus(pause(failures, jitter));
+        Instant next = now.plus(backoff(failures, jitter));
         Instant most = now.plus(MAX_ASKED_LENGTH);
         if (retryAfter.isPresent() && retryAfter.get().isAfter(next)) {
             next = retryAfter.get().isBefore(most) ? retryAfter.get() : most;
@@ -97,7 +98,7 @@ public record OrderCourse(
     }
 
     /** Records a success. Delays the next order, in case the server issues certificates that are already due. */
-    public OrderCourse succeeded(OrderTerms wanted, Instant now, Validity issued) {
+    public OrderCourse succeeded(OrderFingerprint wanted, Instant now, Validity issued) {
         Duration half = issued.lifetime().dividedBy(2);
         Duration rest = half.compareTo(MIN_REST) < 0 ? half : MIN_REST;
         return new OrderCourse(terms, wanted.result(), 0, since, false, now.plus(rest), "");
@@ -138,12 +139,12 @@ public record OrderCourse(
      * @param all covers all settings; a change allows an immediate retry
      * @param result covers those that affect the certificate; a change replaces it
      */
-    public record OrderTerms(String all, String result) {
+    public record OrderFingerprint(String all, String result) {
         private static final int LENGTH = 32;
 
-        public static OrderTerms of(Acme acme) {
+        public static OrderFingerprint of(Acme acme) {
             List<Object> result = List.of(acme.directory(), new TreeSet<>(acme.hosts()), acme.key());
-            return new OrderTerms(
+            return new OrderFingerprint(
                     digest(List.of(result, acme.contact(), acme.challenge(), acme.trust(), acme.account())),
                     digest(result));
         }

@@ -2,8 +2,8 @@ package io.weir.node.decide.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.certificate.OrderCourse.OrderFingerprint;
 import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
-import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class OrderCourseTest {
     private static final Instant T = Instant.parse("2027-01-01T00:00:00Z");
-    private static final OrderTerms TERMS = new OrderTerms("all", "result");
-    private static final OrderTerms OTHER_CONTACT = new OrderTerms("all-2", "result");
-    private static final OrderTerms OTHER_HOSTS = new OrderTerms("all-3", "result-3");
+    private static final OrderFingerprint TERMS = new OrderFingerprint("all", "result");
+    private static final OrderFingerprint OTHER_CONTACT = new OrderFingerprint("all-2", "result");
+    private static final OrderFingerprint OTHER_HOSTS = new OrderFingerprint("all-3", "result-3");
     private static final Validity QUARTER = new Validity(T, T.plus(Duration.ofDays(90)));
 
     private static OrderCourse issued() {
@@ -56,7 +56,7 @@ final class OrderCourseTest {
                     case "issued" -> issued();
                     default -> failed(1);
                 };
-        OrderTerms wanted =
+        OrderFingerprint wanted =
                 switch (terms) {
                     case "same" -> TERMS;
                     case "contact" -> OTHER_CONTACT;
@@ -89,7 +89,7 @@ final class OrderCourseTest {
         1          | -1  | PT1M      |
         """)
     void waitsAfterAFailure(int failures, double jitter, Duration wait, String why) {
-        assertThat(OrderCourse.pause(failures, jitter)).as(why).isEqualTo(wait);
+        assertThat(OrderCourse.backoff(failures, jitter)).as(why).isEqualTo(wait);
     }
 
     @ParameterizedTest
@@ -130,11 +130,11 @@ final class OrderCourseTest {
 
     @Test
     void whatIsWantedAnewIsOrderedAtOnceAndUntilItIsThere() {
-        OrderCourse asked = issued().asked();
+        OrderCourse asked = issued().renewalRequested();
         assertThat(asked.due(TERMS, Optional.of(QUARTER), true)).isBeforeOrEqualTo(T);
         OrderCourse failed = asked.begin(TERMS, T, 0).failed(T, "no", Optional.empty(), 0);
         assertThat(failed.due(TERMS, Optional.of(QUARTER), true)).isEqualTo(T.plusSeconds(60));
-        assertThat(failed(7).asked().due(TERMS, Optional.empty(), false))
+        assertThat(failed(7).renewalRequested().due(TERMS, Optional.empty(), false))
                 .as("the wait for the next attempt ends")
                 .isBeforeOrEqualTo(T);
         OrderCourse there = asked.begin(TERMS, T, 0).succeeded(TERMS, T, QUARTER);
@@ -172,7 +172,7 @@ final class OrderCourseTest {
     void isOver(boolean held, Duration after, boolean over, String why) {
         OrderCourse course = held ? issued() : failed(1);
         Optional<Validity> validity = held ? Optional.of(QUARTER) : Optional.empty();
-        assertThat(course.isOver(validity, T.plus(after))).as(why).isEqualTo(over);
+        assertThat(course.isObsolete(validity, T.plus(after))).as(why).isEqualTo(over);
     }
 
     /** Whatever servers say and whenever nodes die, they are not asked more often than they should be, nor too late. */
@@ -204,7 +204,7 @@ final class OrderCourseTest {
                     Duration wait = Duration.between(now, course.due(TERMS, Optional.empty(), false));
                     assertThat(wait)
                             .as("seed %d, after %d failures", seed, inARow)
-                            .isBetween(OrderCourse.pause(inARow, 0), Duration.ofDays(1));
+                            .isBetween(OrderCourse.backoff(inARow, 0), Duration.ofDays(1));
                 } else {
                     inARow = 0;
                     Validity fresh = new Validity(now, now.plus(lifetime));

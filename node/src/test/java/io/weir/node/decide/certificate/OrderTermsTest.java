@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.decide.certificate.OrderCourse.OrderTerms;
+import io.weir.node.decide.certificate.OrderCourse.OrderFingerprint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,11 +37,11 @@ final class OrderTermsTest {
         directory: "https://a.test/dir", hosts: [a.test, b.test], external-account: { key-id: k, secret: "env:S" } | false | true | false | an account of its own
         """)
     void areTheSame(String fields, boolean all, boolean result, boolean account, String why) {
-        OrderTerms plain = OrderTerms.of(acme(PLAIN));
-        OrderTerms other = OrderTerms.of(acme(fields));
+        OrderFingerprint plain = OrderFingerprint.of(acme(PLAIN));
+        OrderFingerprint other = OrderFingerprint.of(acme(fields));
         assertThat(other.all().equals(plain.all())).as(why).isEqualTo(all);
         assertThat(other.result().equals(plain.result())).as(why).isEqualTo(result);
-        assertThat(OrderTerms.account(acme(fields)).equals(OrderTerms.account(acme(PLAIN))))
+        assertThat(OrderFingerprint.account(acme(fields)).equals(OrderFingerprint.account(acme(PLAIN))))
                 .as(why)
                 .isEqualTo(account);
     }
@@ -49,7 +49,7 @@ final class OrderTermsTest {
     /** Nodes keep this: if it changed, all certificates would be ordered anew, and all accounts made anew. */
     @Test
     void staysWhatItIs() {
-        assertThat(OrderTerms.of(acme(PLAIN)).result()).isEqualTo("3825052a9bd523e2205c625c7ccd167d");
-        assertThat(OrderTerms.account(acme(PLAIN))).isEqualTo("f53e48dfd6dfc4d13edaa5cfc1adc18e");
+        assertThat(OrderFingerprint.of(acme(PLAIN)).result()).isEqualTo("3825052a9bd523e2205c625c7ccd167d");
+        assertThat(OrderFingerprint.account(acme(PLAIN))).isEqualTo("f53e48dfd6dfc4d13edaa5cfc1adc18e");
     }
 }

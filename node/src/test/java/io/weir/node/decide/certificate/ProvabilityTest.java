@@ -3,7 +3,7 @@ package io.weir.node.decide.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.decide.certificate.Coverage.Provability;
+import io.weir.node.decide.certificate.Coverage.ChallengeListeners;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +28,8 @@ final class ProvabilityTest {
                 String.join(", ", plain && secure ? List.of(PLAIN, SECURE) : List.of(plain ? PLAIN : SECURE));
         String document = "weir: 1\nlisteners: [" + listeners + "]\ncertificates: [{ name: shop, acme: { directory: "
                 + "\"https://acme.test/dir\", hosts: [a.test], challenge: " + challenge + " } }]\n";
-        List<String> lines =
-                Provability.doubts(ConfigReader.read(document, "test.yaml").orThrow());
+        List<String> lines = ChallengeListeners.warnings(
+                ConfigReader.read(document, "test.yaml").orThrow());
         if (doubt == null) {
             assertThat(lines).as(why).isEmpty();
         } else {
