@@ -7,8 +7,8 @@ import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertifica
 import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.certificate.CertificateHosts;
-import io.weir.node.decide.certificate.Coverage;
-import io.weir.node.decide.certificate.Coverage.ChallengeListeners;
+import io.weir.node.decide.certificate.CertificateWarnings;
+import io.weir.node.decide.certificate.CertificateWarnings.ChallengeListeners;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.state.Sealing;
@@ -194,7 +194,7 @@ public final class CertificateManager implements CertificateDesk {
                 names.put(one.name(), CertificateHosts.of(material.leaf()));
             }
         }
-        List<String> lines = new ArrayList<>(Coverage.uncovered(document, names));
+        List<String> lines = new ArrayList<>(CertificateWarnings.uncovered(document, names));
         lines.addAll(ChallengeListeners.warnings(document));
         return lines;
     }

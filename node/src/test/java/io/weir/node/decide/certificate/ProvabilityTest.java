@@ -3,7 +3,7 @@ package io.weir.node.decide.certificate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigReader;
-import io.weir.node.decide.certificate.Coverage.ChallengeListeners;
+import io.weir.node.decide.certificate.CertificateWarnings.ChallengeListeners;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class CoverageTest {
+final class CertificateWarningsTest {
     private static final CertificateHosts EXACT = new CertificateHosts(Set.of("shop.test", "10.0.0.1"), Set.of());
     private static final CertificateHosts WILD = new CertificateHosts(Set.of(), Set.of(".api.test"));
 
@@ -55,9 +55,9 @@ final class CoverageTest {
     @Test
     void hostsThatNothingCoversAreNamedForEachListenerThatTakesThem() {
         Map<String, CertificateHosts> names = Map.of("exact", EXACT, "wild", WILD);
-        assertThat(Coverage.uncovered(document("certificates: [exact, wild]"), names))
+        assertThat(CertificateWarnings.uncovered(document("certificates: [exact, wild]"), names))
                 .containsExactly("listener secure: no certificate covers *.shop.test; its clients get 421");
-        assertThat(Coverage.uncovered(document("certificates: [exact], strict-sni: true"), names))
+        assertThat(CertificateWarnings.uncovered(document("certificates: [exact], strict-sni: true"), names))
                 .containsExactly(
                         "listener secure: no certificate covers *.api.test; its clients are rejected",
                         "listener secure: no certificate covers *.shop.test; its clients are rejected",
@@ -66,7 +66,7 @@ final class CoverageTest {
 
     @Test
     void nothingIsSaidOfAListenerWhoseCertificateIsNotThereYet() {
-        assertThat(Coverage.uncovered(document("certificates: [exact, wild]"), Map.of("exact", EXACT)))
+        assertThat(CertificateWarnings.uncovered(document("certificates: [exact, wild]"), Map.of("exact", EXACT)))
                 .isEqualTo(List.of());
     }
 }

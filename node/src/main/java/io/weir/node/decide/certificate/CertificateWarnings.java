@@ -17,8 +17,8 @@ import java.util.TreeSet;
  * Warns of route and API hosts that their listener's certificates do not cover. This is not an error (the certificate
  * may come later, or the route be meant for another listener), but clients get 421, or are rejected under strict SNI.
  */
-public final class Coverage {
-    private Coverage() {}
+public final class CertificateWarnings {
+    private CertificateWarnings() {}
 
     /**
      * One warning per uncovered host and listener.
