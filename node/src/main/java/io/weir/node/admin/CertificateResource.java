@@ -4,7 +4,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.parse.Quantities;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.CertificateRules.KeyKind;
-import io.weir.node.decide.certificate.Expiry;
+import io.weir.node.decide.certificate.ExpiryLevel;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.CertificateDesk.Outcome;
 import io.weir.node.state.CertificateDesk.Status;
@@ -179,7 +179,7 @@ final class CertificateResource {
         static Certificate of(Status status, List<String> listeners, Instant now) {
             X509Certificate leaf =
                     status.chain().isEmpty() ? null : status.chain().get(0);
-            Instant end = Expiry.end(status.chain());
+            Instant end = ExpiryLevel.end(status.chain());
             return new Certificate(
                     status.name(),
                     status.source(),
@@ -195,7 +195,7 @@ final class CertificateResource {
                             .toList(),
                     leaf == null ? "" : leaf.getNotBefore().toInstant().toString(),
                     leaf == null ? "" : leaf.getNotAfter().toInstant().toString(),
-                    leaf == null ? null : (long) Math.floor(Expiry.daysLeft(end, now)),
+                    leaf == null ? null : (long) Math.floor(ExpiryLevel.daysLeft(end, now)),
                     fingerprint(leaf),
                     status.stapled(),
                     status.since().map(Instant::toString).orElse(""),

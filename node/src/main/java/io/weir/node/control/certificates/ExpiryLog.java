@@ -1,6 +1,6 @@
 package io.weir.node.control.certificates;
 
-import io.weir.node.decide.certificate.Expiry;
+import io.weir.node.decide.certificate.ExpiryLevel;
 import java.time.Instant;
 import org.slf4j.Logger;
 
@@ -9,7 +9,7 @@ public final class ExpiryLog {
     private final Logger log;
     private final String name;
     private Instant end = Instant.MAX;
-    private Expiry logged = Expiry.FINE;
+    private ExpiryLevel logged = ExpiryLevel.FINE;
 
     /** @param name of the certificate; for a file, the setting and its path */
     public ExpiryLog(Logger log, String name) {
@@ -17,12 +17,12 @@ public final class ExpiryLog {
         this.name = name;
     }
 
-    /** @param chainEnd see {@link Expiry#end}; a changed value means a new certificate */
+    /** @param chainEnd see {@link ExpiryLevel#end}; a changed value means a new certificate */
     public void check(Instant chainEnd, Instant now) {
-        check(chainEnd, Expiry.of(chainEnd, now), now);
+        check(chainEnd, ExpiryLevel.of(chainEnd, now), now);
     }
 
-    void check(Instant chainEnd, Expiry step, Instant now) {
+    void check(Instant chainEnd, ExpiryLevel step, Instant now) {
         if (step == logged && chainEnd.equals(end)) {
             return;
         }
@@ -33,7 +33,7 @@ public final class ExpiryLog {
             case EXPIRED ->
                 log.error("certificate {} has expired at {}; clients reject it until it is replaced", name, end);
             default ->
-                log.warn("certificate {} expires at {}, in {} days", name, end, (long) Expiry.daysLeft(end, now));
+                log.warn("certificate {} expires at {}, in {} days", name, end, (long) ExpiryLevel.daysLeft(end, now));
         }
     }
 }

@@ -6,7 +6,7 @@ import io.weir.node.control.certificates.ActiveCertificates.CertificateSet;
 import io.weir.node.control.certificates.CertificateTexts.OcspResponse;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
-import io.weir.node.decide.certificate.Expiry;
+import io.weir.node.decide.certificate.ExpiryLevel;
 import io.weir.node.decide.certificate.Validity;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
@@ -162,8 +162,8 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         Map<String, Double> days = new LinkedHashMap<>();
         for (LoadedCertificate held : live()) {
             held.material()
-                    .ifPresent(material ->
-                            days.put(material.name(), Expiry.daysLeft(Expiry.end(material.chain()), clock.instant())));
+                    .ifPresent(material -> days.put(
+                            material.name(), ExpiryLevel.daysLeft(ExpiryLevel.end(material.chain()), clock.instant())));
         }
         return days;
     }
@@ -268,8 +268,11 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
                 held.material().ifPresent(material -> {
                     String name = held.declared().name();
                     ExpiryLog log = logs.getOrDefault(name, new ExpiryLog(LOG, name));
-                    Instant end = Expiry.end(material.chain());
-                    log.check(end, isRenewedInTime(held, material, now) ? Expiry.FINE : Expiry.of(end, now), now);
+                    Instant end = ExpiryLevel.end(material.chain());
+                    log.check(
+                            end,
+                            isRenewedInTime(held, material, now) ? ExpiryLevel.FINE : ExpiryLevel.of(end, now),
+                            now);
                     next.put(name, log);
                     lookAtStaple(held, material, now);
                 });

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.weir.config.formation.NodeSettings;
 import io.weir.node.control.certificates.ExpiryLog;
 import io.weir.node.control.membership.ClusterCredential.Texts;
-import io.weir.node.decide.certificate.Expiry;
+import io.weir.node.decide.certificate.ExpiryLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -117,7 +117,7 @@ public final class ClusterTls implements SSLEngineProvider {
 
     /** Reloads the files and checks certificate expiry. Blocks; one thread at a time. */
     public void refresh() {
-        expiry.check(Expiry.end(current().chain()), Instant.now());
+        expiry.check(ExpiryLevel.end(current().chain()), Instant.now());
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.List;
 /** A chain's validity period. */
 public record Validity(Instant from, Instant until) {
     public static Validity of(List<X509Certificate> chain) {
-        return new Validity(chain.get(0).getNotBefore().toInstant(), Expiry.end(chain));
+        return new Validity(chain.get(0).getNotBefore().toInstant(), ExpiryLevel.end(chain));
     }
 
     /** Not negative. */

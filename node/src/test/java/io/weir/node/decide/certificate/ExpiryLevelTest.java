@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ExpiryTest {
+final class ExpiryLevelTest {
     private static final Instant NOW = Instant.parse("2026-11-25T00:00:00Z");
 
     @ParameterizedTest
@@ -27,14 +27,14 @@ final class ExpiryTest {
         "PT-0.001S, EXPIRED",
         "P-400D,    EXPIRED",
     })
-    void theEndComesCloserInSteps(Duration left, Expiry expected) {
-        assertThat(Expiry.of(NOW.plus(left), NOW)).isEqualTo(expected);
+    void theEndComesCloserInSteps(Duration left, ExpiryLevel expected) {
+        assertThat(ExpiryLevel.of(NOW.plus(left), NOW)).isEqualTo(expected);
     }
 
     @Test
     void daysHaveTheirFraction() {
-        assertThat(Expiry.daysLeft(NOW.plus(Duration.ofHours(36)), NOW)).isEqualTo(1.5);
-        assertThat(Expiry.daysLeft(NOW.minus(Duration.ofHours(12)), NOW)).isEqualTo(-0.5);
+        assertThat(ExpiryLevel.daysLeft(NOW.plus(Duration.ofHours(36)), NOW)).isEqualTo(1.5);
+        assertThat(ExpiryLevel.daysLeft(NOW.minus(Duration.ofHours(12)), NOW)).isEqualTo(-0.5);
     }
 
     /** An issuer that ends first takes the leaf with it; a root does not, clients have their own. */
@@ -46,9 +46,9 @@ final class ExpiryTest {
                 .valid(NOW, NOW.plus(Duration.ofDays(5000)))
                 .issue()
                 .leaf();
-        assertThat(Expiry.end(List.of(leaf, middle.certificate(), root.certificate())))
+        assertThat(ExpiryLevel.end(List.of(leaf, middle.certificate(), root.certificate())))
                 .isEqualTo(middle.certificate().getNotAfter().toInstant());
-        assertThat(Expiry.end(List.of(leaf, root.certificate())))
+        assertThat(ExpiryLevel.end(List.of(leaf, root.certificate())))
                 .isEqualTo(leaf.getNotAfter().toInstant());
     }
 }

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** How close a chain is to expiry, in increasing severity. */
-public enum Expiry {
+public enum ExpiryLevel {
     FINE,
     WITHIN_30_DAYS,
     WITHIN_7_DAYS,
@@ -14,7 +14,7 @@ public enum Expiry {
     EXPIRED;
 
     /** @param end of the chain: see {@link #end} */
-    public static Expiry of(Instant end, Instant now) {
+    public static ExpiryLevel of(Instant end, Instant now) {
         Duration left = Duration.between(now, end);
         if (left.isNegative()) {
             return EXPIRED;
