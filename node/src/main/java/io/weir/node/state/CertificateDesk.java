@@ -1,7 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
+import io.weir.node.decide.certificate.OrderState.OrderPhase;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;

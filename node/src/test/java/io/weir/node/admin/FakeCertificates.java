@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.GatewayConfig;
-import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
+import io.weir.node.decide.certificate.OrderState.OrderPhase;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.testkit.TestCa;
 import io.weir.node.testkit.TestCertificate;

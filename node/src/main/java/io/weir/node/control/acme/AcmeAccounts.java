@@ -4,7 +4,7 @@ import io.weir.config.model.Certificate.ExternalAccount;
 import io.weir.config.model.Certificate.Source.Acme;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
-import io.weir.node.decide.certificate.OrderCourse.OrderFingerprint;
+import io.weir.node.decide.certificate.OrderState.OrderFingerprint;
 import io.weir.node.state.Secrets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -9,8 +9,8 @@ import io.weir.node.control.certificates.CertificateManager.CertificateOrders;
 import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
-import io.weir.node.decide.certificate.OrderCourse;
-import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
+import io.weir.node.decide.certificate.OrderState;
+import io.weir.node.decide.certificate.OrderState.OrderPhase;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.CertificateDesk.OrderCounters;
 import io.weir.node.state.Certificates;
@@ -84,7 +84,7 @@ public final class AcmeOrders implements CertificateOrders, OrderCounters {
         if (!(declared.source() instanceof Certificate.Source.Acme terms)) {
             return Optional.empty();
         }
-        OrderCourse course = history.get(declared.name());
+        OrderState course = history.get(declared.name());
         Instant now = clock.instant();
         Instant due = run.due(declared.name(), terms, held.orElse(null));
         return Optional.of(new CertificateDesk.Order(

@@ -7,8 +7,8 @@ import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.UnusableCertificateException;
 import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.decide.certificate.CertificateHosts;
-import io.weir.node.decide.certificate.OrderCourse;
-import io.weir.node.decide.certificate.OrderCourse.OrderFingerprint;
+import io.weir.node.decide.certificate.OrderState;
+import io.weir.node.decide.certificate.OrderState.OrderFingerprint;
 import io.weir.node.decide.certificate.Validity;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.time.Instant;
@@ -63,7 +63,7 @@ final class OrderAttempt {
         return due(history.get(name), terms, Optional.ofNullable(held));
     }
 
-    private static Instant due(OrderCourse course, Acme terms, Optional<CertificateMaterial> held) {
+    private static Instant due(OrderState course, Acme terms, Optional<CertificateMaterial> held) {
         boolean covers = held.isPresent()
                 && terms.hosts().stream()
                         .allMatch(CertificateHosts.of(held.get().leaf())::covers);
@@ -74,7 +74,7 @@ final class OrderAttempt {
     Outcome order(Certificate certificate, Acme terms) throws InterruptedException {
         String name = certificate.name();
         try {
-            OrderCourse course = history.fetch(name);
+            OrderState course = history.fetch(name);
             await(kept.refresh(Origin.ACME, name));
             if (kept.isUnreadable(Origin.ACME, name)) {
                 throw new OrderFailure("its stored data cannot be decrypted with the cluster secret of this node");
@@ -91,8 +91,8 @@ final class OrderAttempt {
         return Outcome.NOT_TRIED;
     }
 
-    private Outcome attempt(String name, Acme terms, OrderCourse course) throws OrderFailure, InterruptedException {
-        OrderCourse begun = course.begin(OrderFingerprint.of(terms), clock.instant(), jitter.getAsDouble());
+    private Outcome attempt(String name, Acme terms, OrderState course) throws OrderFailure, InterruptedException {
+        OrderState begun = course.begin(OrderFingerprint.of(terms), clock.instant(), jitter.getAsDouble());
         history.put(name, begun);
         try {
             return order(name, terms, begun);
@@ -125,7 +125,7 @@ final class OrderAttempt {
         }
     }
 
-    private Outcome order(String name, Acme terms, OrderCourse begun) throws InterruptedException {
+    private Outcome order(String name, Acme terms, OrderState begun) throws InterruptedException {
         LOG.info("certificate {}: ordering it for {} from {}", name, terms.hosts(), terms.directory());
         try {
             AcmeClient.Issued issued = client.order(terms);
@@ -151,7 +151,7 @@ final class OrderAttempt {
         }
     }
 
-    private Outcome failed(String name, OrderCourse course) throws InterruptedException {
+    private Outcome failed(String name, OrderState course) throws InterruptedException {
         LOG.error(
                 "certificate {}: not issued: {}; the previous one stays in use; attempt {}, next at {}",
                 name,

@@ -3,7 +3,7 @@ package io.weir.node.control.acme;
 import io.weir.node.control.secret.Vault;
 import io.weir.node.control.secret.Vault.RecordId;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
-import io.weir.node.decide.certificate.OrderCourse;
+import io.weir.node.decide.certificate.OrderState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -30,19 +30,19 @@ final class OrderHistory {
     }
 
     /** Reads the local replica. Unreadable state is reset, since it is useful but not essential. */
-    OrderCourse get(String certificate) {
-        return vault.get(id(certificate)).map(OrderHistory::parse).orElse(OrderCourse.NEW);
+    OrderState get(String certificate) {
+        return vault.get(id(certificate)).map(OrderHistory::parse).orElse(OrderState.NEW);
     }
 
     /** Reads from a majority. Without one, nothing is ordered or recorded. Blocks. */
-    OrderCourse fetch(String certificate) throws OrderFailure, InterruptedException {
+    OrderState fetch(String certificate) throws OrderFailure, InterruptedException {
         return OrderAttempt.await(vault.fetchAgreed(id(certificate)))
                 .map(OrderHistory::parse)
-                .orElse(OrderCourse.NEW);
+                .orElse(OrderState.NEW);
     }
 
     /** Blocks until a majority has stored the state. */
-    void put(String certificate, OrderCourse course) throws OrderFailure, InterruptedException {
+    void put(String certificate, OrderState course) throws OrderFailure, InterruptedException {
         OrderAttempt.await(vault.put(id(certificate), bytes(course)));
     }
 
@@ -61,11 +61,11 @@ final class OrderHistory {
     }
 
     /** Writes without waiting, for use during shutdown. */
-    void putAsync(String certificate, OrderCourse course) {
+    void putAsync(String certificate, OrderState course) {
         vault.put(id(certificate), bytes(course));
     }
 
-    static byte[] bytes(OrderCourse course) {
+    static byte[] bytes(OrderState course) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(VERSION);
@@ -82,11 +82,11 @@ final class OrderHistory {
         return bytes.toByteArray();
     }
 
-    static OrderCourse parse(byte[] bytes) {
+    static OrderState parse(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             return in.readByte() != VERSION
-                    ? OrderCourse.NEW
-                    : new OrderCourse(
+                    ? OrderState.NEW
+                    : new OrderState(
                             in.readUTF(),
                             in.readUTF(),
                             in.readInt(),
@@ -95,7 +95,7 @@ final class OrderHistory {
                             Instant.ofEpochMilli(in.readLong()),
                             in.readUTF());
         } catch (IOException e) {
-            return OrderCourse.NEW;
+            return OrderState.NEW;
         }
     }
 }

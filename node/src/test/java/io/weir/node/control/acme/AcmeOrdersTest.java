@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.node.decide.certificate.CertificateRules.KeyKind;
-import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
+import io.weir.node.decide.certificate.OrderState.OrderPhase;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.node.testkit.InProcessCluster;

@@ -11,7 +11,7 @@ import io.weir.node.control.acme.ScriptedServer.Reply;
 import io.weir.node.control.certificates.ClusterCertificateStore;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
-import io.weir.node.decide.certificate.OrderCourse;
+import io.weir.node.decide.certificate.OrderState;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.TestCa;
@@ -79,7 +79,7 @@ final class OrderAttemptTest {
     void aFailureIsNotedAndTheServerIsLeftAloneUntilItIsTime() throws Exception {
         refuse(Map.of("Retry-After", "3600"));
         assertThat(order()).isEqualTo(Outcome.FAILED);
-        OrderCourse course = courses.get("shop");
+        OrderState course = courses.get("shop");
         assertThat(course.problem())
                 .isEqualTo("the server rejected the request: wait (urn:ietf:params:acme:error:rateLimited)");
         assertThat(course.failures()).isOne();
@@ -109,7 +109,7 @@ final class OrderAttemptTest {
         assertThat(asked).hasValue(0);
         assertThat(courses.get("shop"))
                 .as("nor is noted what the others do not know")
-                .isEqualTo(OrderCourse.NEW);
+                .isEqualTo(OrderState.NEW);
     }
 
     @Test
@@ -134,13 +134,13 @@ final class OrderAttemptTest {
             return usual;
         });
         assertThatThrownBy(this::order).isInstanceOf(InterruptedException.class);
-        assertThat(courses.get("shop")).isEqualTo(OrderCourse.NEW);
+        assertThat(courses.get("shop")).isEqualTo(OrderState.NEW);
     }
 
     @Test
     void whatNoDocumentHasIsForgottenWhenItHasEnded() throws Exception {
         TestCertificate made = keep();
-        courses.put("shop", OrderCourse.NEW);
+        courses.put("shop", OrderState.NEW);
         run.cleanUp(Set.of());
         assertThat(kept.names(Origin.ACME)).containsExactly("shop");
         ahead = Duration.between(Instant.now(), made.leaf().getNotAfter().toInstant())

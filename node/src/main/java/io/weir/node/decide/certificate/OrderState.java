@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * @param notBefore the earliest retry with the same terms
  * @param problem why the last attempt failed; empty if it did not
  */
-public record OrderCourse(
+public record OrderState(
         String terms,
         String heldTerms,
         int failures,
@@ -30,7 +30,7 @@ public record OrderCourse(
         Instant notBefore,
         String problem) {
     /** Nothing was ever ordered. */
-    public static final OrderCourse NEW = new OrderCourse("", "", 0, Instant.EPOCH, false, Instant.EPOCH, "");
+    public static final OrderState NEW = new OrderState("", "", 0, Instant.EPOCH, false, Instant.EPOCH, "");
 
     /** Matches no real terms, which forces a new order. */
     private static final String ASKED = "asked";
@@ -56,8 +56,8 @@ public record OrderCourse(
     }
 
     /** Forces an immediate order, regardless of the current certificate and backoff. */
-    public OrderCourse renewalRequested() {
-        return new OrderCourse(terms, ASKED, failures, since, ordering, Instant.EPOCH, problem);
+    public OrderState renewalRequested() {
+        return new OrderState(terms, ASKED, failures, since, ordering, Instant.EPOCH, problem);
     }
 
     /** Whether the state of an unconfigured certificate can be deleted. Until then it may be configured again. */
@@ -67,10 +67,9 @@ public record OrderCourse(
     }
 
     /** @param jitter from 0 to 1, so that clusters that failed together do not retry together */
-    public OrderCourse begin(OrderFingerprint wanted, Instant now, double jitter) {
+    public OrderState begin(OrderFingerprint wanted, Instant now, double jitter) {
         int attempt = terms.equals(wanted.all()) ? Math.min(failures, Integer.MAX_VALUE - 1) + 1 : 1;
-        return new OrderCourse(
-                wanted.all(), heldTerms, attempt, now, true, now.plus(backoff(attempt, jitter)), problem);
+        return new OrderState(wanted.all(), heldTerms, attempt, now, true, now.plus(backoff(attempt, jitter)), problem);
     }
 
     /** The backoff: one minute, tripling up to six hours, plus up to 25% jitter. */
@@ -88,20 +87,20 @@ public record OrderCourse(
      *
      * @param retryAfter the server's retry time, capped at one day
      */
-    public OrderCourse failed(Instant now, String why, Optional<Instant> retryAfter, double jitter) {
+    public OrderState failed(Instant now, String why, Optional<Instant> retryAfter, double jitter) {
         Instant next = now.plus(backoff(failures, jitter));
         Instant most = now.plus(MAX_ASKED_LENGTH);
         if (retryAfter.isPresent() && retryAfter.get().isAfter(next)) {
             next = retryAfter.get().isBefore(most) ? retryAfter.get() : most;
         }
-        return new OrderCourse(terms, heldTerms, failures, since, false, next, why);
+        return new OrderState(terms, heldTerms, failures, since, false, next, why);
     }
 
     /** Records a success. Delays the next order, in case the server issues certificates that are already due. */
-    public OrderCourse succeeded(OrderFingerprint wanted, Instant now, Validity issued) {
+    public OrderState succeeded(OrderFingerprint wanted, Instant now, Validity issued) {
         Duration half = issued.lifetime().dividedBy(2);
         Duration rest = half.compareTo(MIN_REST) < 0 ? half : MIN_REST;
-        return new OrderCourse(terms, wanted.result(), 0, since, false, now.plus(rest), "");
+        return new OrderState(terms, wanted.result(), 0, since, false, now.plus(rest), "");
     }
 
     /** The status of an ACME certificate. */
@@ -117,7 +116,7 @@ public record OrderCourse(
         /** An attempt that takes longer has died with its node. */
         private static final Duration MAX_DURATION = Duration.ofMinutes(20);
 
-        public static OrderPhase of(OrderCourse course, boolean held, Instant now) {
+        public static OrderPhase of(OrderState course, boolean held, Instant now) {
             if (course.ordering() && now.isBefore(course.since().plus(MAX_DURATION))) {
                 return ORDERING;
             }

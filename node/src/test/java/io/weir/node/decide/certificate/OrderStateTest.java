@@ -2,8 +2,8 @@ package io.weir.node.decide.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.certificate.OrderCourse.OrderFingerprint;
-import io.weir.node.decide.certificate.OrderCourse.OrderPhase;
+import io.weir.node.decide.certificate.OrderState.OrderFingerprint;
+import io.weir.node.decide.certificate.OrderState.OrderPhase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -12,19 +12,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class OrderCourseTest {
+final class OrderStateTest {
     private static final Instant T = Instant.parse("2027-01-01T00:00:00Z");
     private static final OrderFingerprint TERMS = new OrderFingerprint("all", "result");
     private static final OrderFingerprint OTHER_CONTACT = new OrderFingerprint("all-2", "result");
     private static final OrderFingerprint OTHER_HOSTS = new OrderFingerprint("all-3", "result-3");
     private static final Validity QUARTER = new Validity(T, T.plus(Duration.ofDays(90)));
 
-    private static OrderCourse issued() {
-        return OrderCourse.NEW.begin(TERMS, T, 0).succeeded(TERMS, T, QUARTER);
+    private static OrderState issued() {
+        return OrderState.NEW.begin(TERMS, T, 0).succeeded(TERMS, T, QUARTER);
     }
 
-    private static OrderCourse failed(int times) {
-        OrderCourse course = OrderCourse.NEW;
+    private static OrderState failed(int times) {
+        OrderState course = OrderState.NEW;
         for (int i = 0; i < times; i++) {
             course = course.begin(TERMS, T, 0).failed(T, "no", Optional.empty(), 0);
         }
@@ -50,9 +50,9 @@ final class OrderCourseTest {
         failed | same    | quarter | true  | P60D | it has failed, and what there was fits again
         """)
     void isDue(String course, String terms, String held, boolean covers, String due, String why) {
-        OrderCourse was =
+        OrderState was =
                 switch (course) {
-                    case "new" -> OrderCourse.NEW;
+                    case "new" -> OrderState.NEW;
                     case "issued" -> issued();
                     default -> failed(1);
                 };
@@ -89,7 +89,7 @@ final class OrderCourseTest {
         1          | -1  | PT1M      |
         """)
     void waitsAfterAFailure(int failures, double jitter, Duration wait, String why) {
-        assertThat(OrderCourse.backoff(failures, jitter)).as(why).isEqualTo(wait);
+        assertThat(OrderState.backoff(failures, jitter)).as(why).isEqualTo(wait);
     }
 
     @ParameterizedTest
@@ -103,15 +103,15 @@ final class OrderCourseTest {
         P7D    | P1D   | for more than it gets: a mistake there must not end renewals here
         """)
     void respectsWhatTheServerAsksFor(Duration asked, Duration wait, String why) {
-        OrderCourse course = OrderCourse.NEW.begin(TERMS, T, 0).failed(T, "too many", Optional.of(T.plus(asked)), 0);
+        OrderState course = OrderState.NEW.begin(TERMS, T, 0).failed(T, "too many", Optional.of(T.plus(asked)), 0);
         assertThat(course.due(TERMS, Optional.empty(), false)).as(why).isEqualTo(T.plus(wait));
     }
 
     @Test
     void anAttemptWhoseNodeDiedCountsAsFailed() {
-        OrderCourse lost = OrderCourse.NEW.begin(TERMS, T, 0);
+        OrderState lost = OrderState.NEW.begin(TERMS, T, 0);
         assertThat(lost.due(TERMS, Optional.empty(), false)).isEqualTo(T.plusSeconds(60));
-        OrderCourse again = lost.begin(TERMS, T.plusSeconds(60), 0);
+        OrderState again = lost.begin(TERMS, T.plusSeconds(60), 0);
         assertThat(again.failures()).isEqualTo(2);
         assertThat(OrderPhase.of(again, false, T.plusSeconds(61))).isEqualTo(OrderPhase.ORDERING);
         assertThat(OrderPhase.of(again, false, T.plusSeconds(3600))).isEqualTo(OrderPhase.FAILED);
@@ -119,9 +119,9 @@ final class OrderCourseTest {
 
     @Test
     void otherTermsBeginTheirCountAnewAndASuccessEndsIt() {
-        OrderCourse course = failed(5).begin(OTHER_HOSTS, T, 0);
+        OrderState course = failed(5).begin(OTHER_HOSTS, T, 0);
         assertThat(course.failures()).isOne();
-        OrderCourse good = course.succeeded(OTHER_HOSTS, T, QUARTER);
+        OrderState good = course.succeeded(OTHER_HOSTS, T, QUARTER);
         assertThat(good.failures()).isZero();
         assertThat(good.problem()).isEmpty();
         assertThat(OrderPhase.of(good, true, T)).isEqualTo(OrderPhase.HELD);
@@ -130,14 +130,14 @@ final class OrderCourseTest {
 
     @Test
     void whatIsWantedAnewIsOrderedAtOnceAndUntilItIsThere() {
-        OrderCourse asked = issued().renewalRequested();
+        OrderState asked = issued().renewalRequested();
         assertThat(asked.due(TERMS, Optional.of(QUARTER), true)).isBeforeOrEqualTo(T);
-        OrderCourse failed = asked.begin(TERMS, T, 0).failed(T, "no", Optional.empty(), 0);
+        OrderState failed = asked.begin(TERMS, T, 0).failed(T, "no", Optional.empty(), 0);
         assertThat(failed.due(TERMS, Optional.of(QUARTER), true)).isEqualTo(T.plusSeconds(60));
         assertThat(failed(7).renewalRequested().due(TERMS, Optional.empty(), false))
                 .as("the wait for the next attempt ends")
                 .isBeforeOrEqualTo(T);
-        OrderCourse there = asked.begin(TERMS, T, 0).succeeded(TERMS, T, QUARTER);
+        OrderState there = asked.begin(TERMS, T, 0).succeeded(TERMS, T, QUARTER);
         assertThat(there.due(TERMS, Optional.of(QUARTER), true)).isEqualTo(QUARTER.renewal());
     }
 
@@ -151,7 +151,7 @@ final class OrderCourseTest {
         PT0S  | PT0S   | a server that issues what is no good is left to the judgement of certificates
         """)
     void restsAfterASuccess(Duration lifetime, Duration rest, String why) {
-        OrderCourse course = OrderCourse.NEW.begin(TERMS, T, 0).succeeded(TERMS, T, new Validity(T, T.plus(lifetime)));
+        OrderState course = OrderState.NEW.begin(TERMS, T, 0).succeeded(TERMS, T, new Validity(T, T.plus(lifetime)));
         Validity overdue = new Validity(T.minus(lifetime), T);
         assertThat(course.due(TERMS, Optional.of(overdue), true))
                 .as(why)
@@ -170,7 +170,7 @@ final class OrderCourseTest {
         false | P31D | true  | nothing came of it
         """)
     void isOver(boolean held, Duration after, boolean over, String why) {
-        OrderCourse course = held ? issued() : failed(1);
+        OrderState course = held ? issued() : failed(1);
         Optional<Validity> validity = held ? Optional.of(QUARTER) : Optional.empty();
         assertThat(course.isObsolete(validity, T.plus(after))).as(why).isEqualTo(over);
     }
@@ -182,7 +182,7 @@ final class OrderCourseTest {
         Random random = new Random(seed);
         for (int run = 0; run < 300; run++) {
             Instant now = T;
-            OrderCourse course = OrderCourse.NEW;
+            OrderState course = OrderState.NEW;
             Optional<Validity> held = Optional.empty();
             int inARow = 0;
             double failing = random.nextDouble();
@@ -204,7 +204,7 @@ final class OrderCourseTest {
                     Duration wait = Duration.between(now, course.due(TERMS, Optional.empty(), false));
                     assertThat(wait)
                             .as("seed %d, after %d failures", seed, inARow)
-                            .isBetween(OrderCourse.backoff(inARow, 0), Duration.ofDays(1));
+                            .isBetween(OrderState.backoff(inARow, 0), Duration.ofDays(1));
                 } else {
                     inARow = 0;
                     Validity fresh = new Validity(now, now.plus(lifetime));
