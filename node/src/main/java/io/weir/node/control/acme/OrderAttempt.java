@@ -9,7 +9,7 @@ import io.weir.node.control.shared.ReplicatedValue.NotReplicatedException;
 import io.weir.node.decide.certificate.CertificateHosts;
 import io.weir.node.decide.certificate.OrderState;
 import io.weir.node.decide.certificate.OrderState.OrderFingerprint;
-import io.weir.node.decide.certificate.Validity;
+import io.weir.node.decide.certificate.ValidityPeriod;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -67,7 +67,8 @@ final class OrderAttempt {
         boolean covers = held.isPresent()
                 && terms.hosts().stream()
                         .allMatch(CertificateHosts.of(held.get().leaf())::covers);
-        return course.due(OrderFingerprint.of(terms), held.map(material -> Validity.of(material.chain())), covers);
+        return course.due(
+                OrderFingerprint.of(terms), held.map(material -> ValidityPeriod.of(material.chain())), covers);
     }
 
     /** Orders unless another node has done so meanwhile. Does nothing without a majority. */
@@ -107,7 +108,7 @@ final class OrderAttempt {
     void cleanUp(Set<String> declared) {
         for (String name : history.names()) {
             if (!declared.contains(name)) {
-                Optional<Validity> held = held(name);
+                Optional<ValidityPeriod> held = held(name);
                 if (history.get(name).isObsolete(held, clock.instant())) {
                     LOG.info("certificate {}: expired and no longer configured; removed", name);
                     kept.remove(Origin.ACME, name);
@@ -117,9 +118,9 @@ final class OrderAttempt {
         }
     }
 
-    private Optional<Validity> held(String name) {
+    private Optional<ValidityPeriod> held(String name) {
         try {
-            return kept.get(Origin.ACME, name).map(material -> Validity.of(material.chain()));
+            return kept.get(Origin.ACME, name).map(material -> ValidityPeriod.of(material.chain()));
         } catch (UnusableCertificateException e) {
             return Optional.empty();
         }
@@ -130,8 +131,8 @@ final class OrderAttempt {
         try {
             AcmeClient.Issued issued = client.order(terms);
             await(kept.store(Origin.ACME, name, issued.chain(), issued.key(), new byte[0]));
-            Validity validity =
-                    Validity.of(kept.get(Origin.ACME, name).orElseThrow().chain());
+            ValidityPeriod validity =
+                    ValidityPeriod.of(kept.get(Origin.ACME, name).orElseThrow().chain());
             history.put(name, begun.succeeded(OrderFingerprint.of(terms), clock.instant(), validity));
             LOG.info(
                     "certificate {}: issued, valid until {}; renewal starts at {}",

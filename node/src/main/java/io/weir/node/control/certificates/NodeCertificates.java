@@ -7,7 +7,7 @@ import io.weir.node.control.certificates.CertificateTexts.OcspResponse;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.decide.certificate.ExpiryLevel;
-import io.weir.node.decide.certificate.Validity;
+import io.weir.node.decide.certificate.ValidityPeriod;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.Certificates.CertificateMaterial;
 import io.weir.policy.api.StagingException;
@@ -283,7 +283,7 @@ public final class NodeCertificates implements Certificates, AutoCloseable {
         /** Automatically renewed certificates approach expiry without needing operator action. */
         private static boolean isRenewedInTime(LoadedCertificate held, CertificateMaterial material, Instant now) {
             return held.declared().source() instanceof Certificate.Source.Acme
-                    && now.isBefore(Validity.of(material.chain()).overdue());
+                    && now.isBefore(ValidityPeriod.of(material.chain()).overdue());
         }
 
         private void lookAtStaple(LoadedCertificate held, CertificateMaterial material, Instant now) {

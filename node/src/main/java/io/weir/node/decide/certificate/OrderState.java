@@ -48,7 +48,7 @@ public record OrderState(
      * @param held the current certificate's validity, if any
      * @param covers whether it covers all hosts
      */
-    public Instant due(OrderFingerprint wanted, Optional<Validity> held, boolean covers) {
+    public Instant due(OrderFingerprint wanted, Optional<ValidityPeriod> held, boolean covers) {
         boolean fits = covers && (heldTerms.isEmpty() || heldTerms.equals(wanted.result()));
         Instant needed = fits && held.isPresent() ? held.get().renewal() : Instant.EPOCH;
         Instant allowed = terms.equals(wanted.all()) ? notBefore : Instant.EPOCH;
@@ -61,9 +61,9 @@ public record OrderState(
     }
 
     /** Whether the state of an unconfigured certificate can be deleted. Until then it may be configured again. */
-    public boolean isObsolete(Optional<Validity> held, Instant now) {
+    public boolean isObsolete(Optional<ValidityPeriod> held, Instant now) {
         return now.isAfter(since.plus(REMEMBERED))
-                && held.map(Validity::until).orElse(Instant.EPOCH).isBefore(now);
+                && held.map(ValidityPeriod::until).orElse(Instant.EPOCH).isBefore(now);
     }
 
     /** @param jitter from 0 to 1, so that clusters that failed together do not retry together */
@@ -97,7 +97,7 @@ public record OrderState(
     }
 
     /** Records a success. Delays the next order, in case the server issues certificates that are already due. */
-    public OrderState succeeded(OrderFingerprint wanted, Instant now, Validity issued) {
+    public OrderState succeeded(OrderFingerprint wanted, Instant now, ValidityPeriod issued) {
         Duration half = issued.lifetime().dividedBy(2);
         Duration rest = half.compareTo(MIN_REST) < 0 ? half : MIN_REST;
         return new OrderState(terms, wanted.result(), 0, since, false, now.plus(rest), "");

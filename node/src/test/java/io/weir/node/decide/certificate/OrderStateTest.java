@@ -17,7 +17,7 @@ final class OrderStateTest {
     private static final OrderFingerprint TERMS = new OrderFingerprint("all", "result");
     private static final OrderFingerprint OTHER_CONTACT = new OrderFingerprint("all-2", "result");
     private static final OrderFingerprint OTHER_HOSTS = new OrderFingerprint("all-3", "result-3");
-    private static final Validity QUARTER = new Validity(T, T.plus(Duration.ofDays(90)));
+    private static final ValidityPeriod QUARTER = new ValidityPeriod(T, T.plus(Duration.ofDays(90)));
 
     private static OrderState issued() {
         return OrderState.NEW.begin(TERMS, T, 0).succeeded(TERMS, T, QUARTER);
@@ -151,8 +151,9 @@ final class OrderStateTest {
         PT0S  | PT0S   | a server that issues what is no good is left to the judgement of certificates
         """)
     void restsAfterASuccess(Duration lifetime, Duration rest, String why) {
-        OrderState course = OrderState.NEW.begin(TERMS, T, 0).succeeded(TERMS, T, new Validity(T, T.plus(lifetime)));
-        Validity overdue = new Validity(T.minus(lifetime), T);
+        OrderState course =
+                OrderState.NEW.begin(TERMS, T, 0).succeeded(TERMS, T, new ValidityPeriod(T, T.plus(lifetime)));
+        ValidityPeriod overdue = new ValidityPeriod(T.minus(lifetime), T);
         assertThat(course.due(TERMS, Optional.of(overdue), true))
                 .as(why)
                 .isBeforeOrEqualTo(T.plus(rest))
@@ -171,7 +172,7 @@ final class OrderStateTest {
         """)
     void isOver(boolean held, Duration after, boolean over, String why) {
         OrderState course = held ? issued() : failed(1);
-        Optional<Validity> validity = held ? Optional.of(QUARTER) : Optional.empty();
+        Optional<ValidityPeriod> validity = held ? Optional.of(QUARTER) : Optional.empty();
         assertThat(course.isObsolete(validity, T.plus(after))).as(why).isEqualTo(over);
     }
 
@@ -183,7 +184,7 @@ final class OrderStateTest {
         for (int run = 0; run < 300; run++) {
             Instant now = T;
             OrderState course = OrderState.NEW;
-            Optional<Validity> held = Optional.empty();
+            Optional<ValidityPeriod> held = Optional.empty();
             int inARow = 0;
             double failing = random.nextDouble();
             Duration lifetime = Duration.ofHours(1 + random.nextInt(24 * 90));
@@ -207,7 +208,7 @@ final class OrderStateTest {
                             .isBetween(OrderState.backoff(inARow, 0), Duration.ofDays(1));
                 } else {
                     inARow = 0;
-                    Validity fresh = new Validity(now, now.plus(lifetime));
+                    ValidityPeriod fresh = new ValidityPeriod(now, now.plus(lifetime));
                     held = Optional.of(fresh);
                     course = course.succeeded(TERMS, now, fresh);
                     assertThat(course.due(TERMS, held, true))

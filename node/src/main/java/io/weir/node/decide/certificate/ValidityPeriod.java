@@ -6,9 +6,9 @@ import java.time.Instant;
 import java.util.List;
 
 /** A chain's validity period. */
-public record Validity(Instant from, Instant until) {
-    public static Validity of(List<X509Certificate> chain) {
-        return new Validity(chain.get(0).getNotBefore().toInstant(), ExpiryLevel.end(chain));
+public record ValidityPeriod(Instant from, Instant until) {
+    public static ValidityPeriod of(List<X509Certificate> chain) {
+        return new ValidityPeriod(chain.get(0).getNotBefore().toInstant(), ExpiryLevel.end(chain));
     }
 
     /** Not negative. */
