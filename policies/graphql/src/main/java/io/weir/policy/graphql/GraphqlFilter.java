@@ -15,7 +15,7 @@ import io.weir.policy.graphql.PersistedQueries.QueryInliner;
 import io.weir.policy.graphql.QueryChecker.Found;
 import io.weir.policy.graphql.QueryChecker.QueryCache;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
-import io.weir.policy.graphql.decide.Operation;
+import io.weir.policy.graphql.decide.GraphqlOperation;
 import io.weir.policy.graphql.decide.QueryLimits;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
@@ -171,8 +171,8 @@ public final class GraphqlFilter implements Filter {
 
     private static Outcome conclude(FilterContext exchange, Found found) {
         boolean get = exchange.head().method() == Method.GET;
-        for (Operation operation : found.operations()) {
-            if (get && operation.kind() == Operation.Kind.MUTATION) {
+        for (GraphqlOperation operation : found.operations()) {
+            if (get && operation.kind() == GraphqlOperation.Kind.MUTATION) {
                 exchange.response().addHeader("Allow", "POST");
                 return deny(exchange, GraphqlProblems.METHOD);
             }
@@ -196,11 +196,11 @@ public final class GraphqlFilter implements Filter {
 
         private OperationNames() {}
 
-        static String of(List<Operation> operations) {
+        static String of(List<GraphqlOperation> operations) {
             if (operations.size() != 1) {
                 return operations.isEmpty() ? UNKNOWN : "batch (several)";
             }
-            Operation one = operations.get(0);
+            GraphqlOperation one = operations.get(0);
             String name = one.name().isEmpty() || one.name().length() > MAX_LENGTH ? "(none)" : one.name();
             return EnumNames.of(one.kind()) + ' ' + name;
         }

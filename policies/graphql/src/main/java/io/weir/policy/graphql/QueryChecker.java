@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryReader.ParsedQuery;
-import io.weir.policy.graphql.decide.Operation;
+import io.weir.policy.graphql.decide.GraphqlOperation;
 import io.weir.policy.graphql.decide.QueryLimits;
 import io.weir.policy.graphql.decide.QueryLimits.Request;
 import io.weir.policy.graphql.decide.QueryLimits.TooCostly;
@@ -42,7 +42,7 @@ final class QueryChecker {
      * @param operations the requested operations, except those only the backend can resolve
      * @param texts per request, the query to send to the backend; null keeps the original
      */
-    record Found(List<Operation> operations, List<@Nullable String> texts) {
+    record Found(List<GraphqlOperation> operations, List<@Nullable String> texts) {
         boolean replaces() {
             return texts.stream().anyMatch(text -> text != null);
         }
@@ -66,7 +66,7 @@ final class QueryChecker {
                 if (query == null) {
                     return null;
                 }
-                Operation operation = query.operation(request.operationName());
+                GraphqlOperation operation = query.operation(request.operationName());
                 asked.add(new Request(operation, new GivenVariables(request.variables(), lists)));
             }
         }

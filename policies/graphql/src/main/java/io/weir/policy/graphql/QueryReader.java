@@ -25,8 +25,8 @@ import graphql.parser.exceptions.ParseCancelledException;
 import graphql.parser.exceptions.ParseCancelledTooDeepException;
 import graphql.parser.exceptions.ParseCancelledTooManyCharsException;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
-import io.weir.policy.graphql.decide.Operation;
-import io.weir.policy.graphql.decide.Operation.CircularFragmentsException;
+import io.weir.policy.graphql.decide.GraphqlOperation;
+import io.weir.policy.graphql.decide.GraphqlOperation.CircularFragmentsException;
 import io.weir.policy.graphql.decide.Selection;
 import io.weir.policy.graphql.decide.Selection.Fragment;
 import io.weir.policy.graphql.decide.Selection.ItemCount;
@@ -130,7 +130,7 @@ final class QueryReader {
         }
 
         private ParsedQuery operations(List<OperationDefinition> definitions) throws GraphqlRejection {
-            Map<String, Operation> operations = new HashMap<>();
+            Map<String, GraphqlOperation> operations = new HashMap<>();
             for (OperationDefinition definition : definitions) {
                 String name = definition.getName() == null ? "" : definition.getName();
                 if (operations.put(name, operation(name, definition)) != null) {
@@ -144,21 +144,21 @@ final class QueryReader {
             return new ParsedQuery(operations);
         }
 
-        private Operation operation(String name, OperationDefinition definition) throws GraphqlRejection {
+        private GraphqlOperation operation(String name, OperationDefinition definition) throws GraphqlRejection {
             Selection selection = selection(definition.getSelectionSet());
             Map<String, Long> standing = costs.defaultSizes(definition.getVariableDefinitions());
             try {
-                return Operation.of(name, kind(definition.getOperation()), selection, standing);
+                return GraphqlOperation.of(name, kind(definition.getOperation()), selection, standing);
             } catch (CircularFragmentsException e) {
                 throw syntax("A fragment contains itself");
             }
         }
 
-        private static Operation.Kind kind(OperationDefinition.Operation operation) {
+        private static GraphqlOperation.Kind kind(OperationDefinition.Operation operation) {
             return switch (operation) {
-                case QUERY -> Operation.Kind.QUERY;
-                case MUTATION -> Operation.Kind.MUTATION;
-                case SUBSCRIPTION -> Operation.Kind.SUBSCRIPTION;
+                case QUERY -> GraphqlOperation.Kind.QUERY;
+                case MUTATION -> GraphqlOperation.Kind.MUTATION;
+                case SUBSCRIPTION -> GraphqlOperation.Kind.SUBSCRIPTION;
             };
         }
 
@@ -195,20 +195,20 @@ final class QueryReader {
     }
 
     /** A parsed query: its operations by name. Immutable. */
-    record ParsedQuery(Map<String, Operation> operations) {
+    record ParsedQuery(Map<String, GraphqlOperation> operations) {
         ParsedQuery {
             operations = Map.copyOf(operations);
         }
 
         /** The operation that a request selects. */
-        Operation operation(@Nullable String name) throws GraphqlRejection {
+        GraphqlOperation operation(@Nullable String name) throws GraphqlRejection {
             if (name == null || name.isEmpty()) {
                 if (operations.size() != 1) {
                     throw GraphqlRejection.request("operationName is required when the query has several operations");
                 }
                 return operations.values().iterator().next();
             }
-            Operation named = operations.get(name);
+            GraphqlOperation named = operations.get(name);
             if (named == null) {
                 throw GraphqlRejection.request("The query has no operation that matches operationName");
             }

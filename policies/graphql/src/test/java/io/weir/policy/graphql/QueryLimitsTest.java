@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.QueryChecker.GivenVariables;
 import io.weir.policy.graphql.QueryReader.FieldCosts;
-import io.weir.policy.graphql.decide.Operation;
+import io.weir.policy.graphql.decide.GraphqlOperation;
 import io.weir.policy.graphql.decide.QueryLimits;
 import io.weir.policy.graphql.decide.QueryLimits.Introspection;
 import io.weir.policy.graphql.decide.QueryLimits.Request;
@@ -32,7 +32,7 @@ final class QueryLimitsTest {
     private static final FieldCosts COSTS = new FieldCosts(Map.of("search", 50, "free", 0), LISTS);
     private static final QueryReader READER = new QueryReader(2_000, COSTS);
 
-    private static Operation operation(String query) throws GraphqlRejection {
+    private static GraphqlOperation operation(String query) throws GraphqlRejection {
         return READER.read(query).operation(null);
     }
 

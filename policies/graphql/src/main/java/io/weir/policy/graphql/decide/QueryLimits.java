@@ -16,7 +16,7 @@ import java.util.Map;
  */
 public record QueryLimits(int depth, long cost, boolean introspection) {
     /** A requested operation with its variable values. */
-    public record Request(Operation operation, ItemCount.Variables variables) {}
+    public record Request(GraphqlOperation operation, ItemCount.Variables variables) {}
 
     /** The result of checking a request. */
     public sealed interface Verdict {}
@@ -37,7 +37,7 @@ public record QueryLimits(int depth, long cost, boolean introspection) {
     public Verdict check(List<Request> all) {
         long sum = 0;
         for (Request asked : all) {
-            Operation operation = asked.operation();
+            GraphqlOperation operation = asked.operation();
             if (operation.introspects() && !introspection) {
                 return new Introspection();
             }

@@ -13,9 +13,9 @@ import java.util.Map;
  * @param defaults item counts from variable defaults
  * @param introspects whether it selects {@code __schema} or {@code __type}
  */
-public record Operation(
+public record GraphqlOperation(
         String name, Kind kind, Selection selection, Map<String, Long> defaults, int depth, boolean introspects) {
-    public Operation {
+    public GraphqlOperation {
         defaults = Map.copyOf(defaults);
     }
 
@@ -26,10 +26,10 @@ public record Operation(
     }
 
     /** @throws CircularFragmentsException when a fragment contains itself */
-    public static Operation of(String name, Kind kind, Selection selection, Map<String, Long> standing)
+    public static GraphqlOperation of(String name, Kind kind, Selection selection, Map<String, Long> standing)
             throws CircularFragmentsException {
         Depth depth = new Depth();
-        return new Operation(name, kind, selection, standing, depth.of(selection), depth.introspects());
+        return new GraphqlOperation(name, kind, selection, standing, depth.of(selection), depth.introspects());
     }
 
     /** Computes one operation's depth in linear time, visiting each fragment once. */
