@@ -27,10 +27,10 @@ import graphql.parser.exceptions.ParseCancelledTooManyCharsException;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
 import io.weir.policy.graphql.decide.GraphqlOperation;
 import io.weir.policy.graphql.decide.GraphqlOperation.CircularFragmentsException;
-import io.weir.policy.graphql.decide.Selection;
-import io.weir.policy.graphql.decide.Selection.Fragment;
-import io.weir.policy.graphql.decide.Selection.ItemCount;
-import io.weir.policy.graphql.decide.Selection.ItemCount.Variable;
+import io.weir.policy.graphql.decide.GraphqlSelection;
+import io.weir.policy.graphql.decide.GraphqlSelection.Fragment;
+import io.weir.policy.graphql.decide.GraphqlSelection.ItemCount;
+import io.weir.policy.graphql.decide.GraphqlSelection.ItemCount.Variable;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,7 +98,7 @@ final class QueryReader {
     /** The state for one query. */
     private final class QueryBuilder {
         private final Map<String, Fragment> fragments = new HashMap<>();
-        private final Map<String, Selection> selections = new HashMap<>();
+        private final Map<String, GraphqlSelection> selections = new HashMap<>();
 
         ParsedQuery read(Document document) throws GraphqlRejection {
             List<OperationDefinition> definitions = new ArrayList<>();
@@ -122,7 +122,7 @@ final class QueryReader {
         /** All fragments must be declared before any is resolved. */
         private void declare(Map<String, FragmentDefinition> named) throws GraphqlRejection {
             for (String name : named.keySet()) {
-                fragments.put(name, new Fragment(() -> selections.getOrDefault(name, Selection.NOTHING)));
+                fragments.put(name, new Fragment(() -> selections.getOrDefault(name, GraphqlSelection.NOTHING)));
             }
             for (FragmentDefinition fragment : named.values()) {
                 selections.put(fragment.getName(), selection(fragment.getSelectionSet()));
@@ -145,7 +145,7 @@ final class QueryReader {
         }
 
         private GraphqlOperation operation(String name, OperationDefinition definition) throws GraphqlRejection {
-            Selection selection = selection(definition.getSelectionSet());
+            GraphqlSelection selection = selection(definition.getSelectionSet());
             Map<String, Long> standing = costs.defaultSizes(definition.getVariableDefinitions());
             try {
                 return GraphqlOperation.of(name, kind(definition.getOperation()), selection, standing);
@@ -162,17 +162,17 @@ final class QueryReader {
             };
         }
 
-        private Selection selection(@Nullable SelectionSet set) throws GraphqlRejection {
+        private GraphqlSelection selection(@Nullable SelectionSet set) throws GraphqlRejection {
             if (set == null) {
-                return Selection.NOTHING;
+                return GraphqlSelection.NOTHING;
             }
-            List<Selection.Field> fields = new ArrayList<>();
+            List<GraphqlSelection.Field> fields = new ArrayList<>();
             List<Fragment> spread = new ArrayList<>();
             collect(set, fields, spread);
-            return new Selection(fields, spread);
+            return new GraphqlSelection(fields, spread);
         }
 
-        private void collect(SelectionSet set, List<Selection.Field> fields, List<Fragment> spread)
+        private void collect(SelectionSet set, List<GraphqlSelection.Field> fields, List<Fragment> spread)
                 throws GraphqlRejection {
             for (graphql.language.Selection<?> one : set.getSelections()) {
                 if (one instanceof graphql.language.Field field) {
@@ -230,11 +230,11 @@ final class QueryReader {
             lists = Set.copyOf(lists);
         }
 
-        Selection.Field field(Field field, Selection within) {
+        GraphqlSelection.Field field(Field field, GraphqlSelection within) {
             String name = field.getName();
             long usual = name.equals("__typename") ? 0 : 1;
             Integer said = own.get(name);
-            return new Selection.Field(name, said == null ? usual : said, items(field), within);
+            return new GraphqlSelection.Field(name, said == null ? usual : said, items(field), within);
         }
 
         private ItemCount items(Field field) {

@@ -1,7 +1,7 @@
 package io.weir.policy.graphql.decide;
 
-import io.weir.policy.graphql.decide.Selection.Field;
-import io.weir.policy.graphql.decide.Selection.Fragment;
+import io.weir.policy.graphql.decide.GraphqlSelection.Field;
+import io.weir.policy.graphql.decide.GraphqlSelection.Fragment;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -14,7 +14,12 @@ import java.util.Map;
  * @param introspects whether it selects {@code __schema} or {@code __type}
  */
 public record GraphqlOperation(
-        String name, Kind kind, Selection selection, Map<String, Long> defaults, int depth, boolean introspects) {
+        String name,
+        Kind kind,
+        GraphqlSelection selection,
+        Map<String, Long> defaults,
+        int depth,
+        boolean introspects) {
     public GraphqlOperation {
         defaults = Map.copyOf(defaults);
     }
@@ -26,7 +31,7 @@ public record GraphqlOperation(
     }
 
     /** @throws CircularFragmentsException when a fragment contains itself */
-    public static GraphqlOperation of(String name, Kind kind, Selection selection, Map<String, Long> standing)
+    public static GraphqlOperation of(String name, Kind kind, GraphqlSelection selection, Map<String, Long> standing)
             throws CircularFragmentsException {
         Depth depth = new Depth();
         return new GraphqlOperation(name, kind, selection, standing, depth.of(selection), depth.introspects());
@@ -43,7 +48,7 @@ public record GraphqlOperation(
             return introspects;
         }
 
-        int of(Selection selection) throws CircularFragmentsException {
+        int of(GraphqlSelection selection) throws CircularFragmentsException {
             int deepest = 0;
             for (Field field : selection.fields()) {
                 introspects |= field.name().equals("__schema") || field.name().equals("__type");

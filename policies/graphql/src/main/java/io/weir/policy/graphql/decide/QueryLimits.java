@@ -1,8 +1,8 @@
 package io.weir.policy.graphql.decide;
 
-import io.weir.policy.graphql.decide.Selection.Field;
-import io.weir.policy.graphql.decide.Selection.Fragment;
-import io.weir.policy.graphql.decide.Selection.ItemCount;
+import io.weir.policy.graphql.decide.GraphqlSelection.Field;
+import io.weir.policy.graphql.decide.GraphqlSelection.Fragment;
+import io.weir.policy.graphql.decide.GraphqlSelection.ItemCount;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ public record QueryLimits(int depth, long cost, boolean introspection) {
             this.standing = standing;
         }
 
-        long of(Selection selection) {
+        long of(GraphqlSelection selection) {
             long sum = 0;
             for (Field field : selection.fields()) {
                 sum = plus(sum, times(field.items().of(given, standing), plus(field.cost(), of(field.within()))));

@@ -9,10 +9,10 @@ import java.util.function.Supplier;
  *
  * @param fragments the named fragments it spreads; instances are shared between spreads
  */
-public record Selection(List<Field> fields, List<Fragment> fragments) {
-    public static final Selection NOTHING = new Selection(List.of(), List.of());
+public record GraphqlSelection(List<Field> fields, List<Fragment> fragments) {
+    public static final GraphqlSelection NOTHING = new GraphqlSelection(List.of(), List.of());
 
-    public Selection {
+    public GraphqlSelection {
         fields = List.copyOf(fields);
         fragments = List.copyOf(fragments);
     }
@@ -23,18 +23,18 @@ public record Selection(List<Field> fields, List<Fragment> fragments) {
      * @param cost excluding its selection
      * @param items the requested count
      */
-    public record Field(String name, long cost, ItemCount items, Selection within) {}
+    public record Field(String name, long cost, ItemCount items, GraphqlSelection within) {}
 
     /** Compared by identity, because nested spreads can make structural comparison exponential. */
     public static final class Fragment {
-        private final Supplier<Selection> selection;
+        private final Supplier<GraphqlSelection> selection;
 
         /** @param selection lazy, since a fragment may be defined after its use */
-        public Fragment(Supplier<Selection> selection) {
+        public Fragment(Supplier<GraphqlSelection> selection) {
             this.selection = selection;
         }
 
-        Selection selection() {
+        GraphqlSelection selection() {
             return selection.get();
         }
     }
