@@ -9,7 +9,7 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.weir.policy.grpc.DescriptorFiles.InvalidDescriptorsException;
 import io.weir.policy.grpc.ProtoFieldPath.FieldNames;
 import io.weir.policy.grpc.decide.BindingTable;
-import io.weir.policy.grpc.decide.PathTemplate;
+import io.weir.policy.grpc.decide.HttpRuleTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +78,7 @@ final class BindingReader {
         if (verb.isEmpty()) {
             throw bad(method, "has a custom rule without a kind");
         }
-        PathTemplate template = template(method, path);
+        HttpRuleTemplate template = template(method, path);
         MethodBinding other = table.add(verb, template, binding(method, rule, template));
         if (other != null) {
             throw bad(
@@ -88,18 +88,18 @@ final class BindingReader {
         }
     }
 
-    private static PathTemplate template(MethodDescriptor method, String path) throws InvalidDescriptorsException {
+    private static HttpRuleTemplate template(MethodDescriptor method, String path) throws InvalidDescriptorsException {
         try {
-            return PathTemplate.parse(path);
-        } catch (PathTemplate.Malformed e) {
+            return HttpRuleTemplate.parse(path);
+        } catch (HttpRuleTemplate.Malformed e) {
             throw bad(method, "has an invalid path: " + e.getMessage());
         }
     }
 
-    private static MethodBinding binding(MethodDescriptor method, HttpRule rule, PathTemplate template)
+    private static MethodBinding binding(MethodDescriptor method, HttpRule rule, HttpRuleTemplate template)
             throws InvalidDescriptorsException {
         List<ProtoFieldPath> variables = new ArrayList<>();
-        for (PathTemplate.Variable variable : template.variables()) {
+        for (HttpRuleTemplate.Variable variable : template.variables()) {
             variables.add(variable(method, variable.field()));
         }
         boolean all = rule.getBody().equals(ALL);

@@ -10,7 +10,7 @@ import com.google.protobuf.Message;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
 import io.weir.policy.grpc.InvalidFieldException.InputLocation;
 import io.weir.policy.grpc.decide.BindingTable.Found;
-import io.weir.policy.grpc.decide.PathTemplate;
+import io.weir.policy.grpc.decide.HttpRuleTemplate;
 import io.weir.protocol.http.value.PercentEncoding;
 import io.weir.protocol.http.value.QueryParameter;
 import java.util.HashSet;
@@ -81,7 +81,7 @@ final class CallReader {
     /** Path variables override the body. */
     private static void variable(DynamicMessage.Builder message, Found<MethodBinding> found, int index)
             throws InvalidFieldException {
-        PathTemplate.Variable variable = found.template().variables().get(index);
+        HttpRuleTemplate.Variable variable = found.template().variables().get(index);
         InputLocation at = InputLocation.parameter("path", variable.field());
         String sent = found.variable(index);
         // Encoded slashes must stay distinguishable from segment separators.

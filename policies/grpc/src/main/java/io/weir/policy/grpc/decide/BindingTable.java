@@ -1,8 +1,8 @@
 package io.weir.policy.grpc.decide;
 
-import io.weir.policy.grpc.decide.PathTemplate.Literal;
-import io.weir.policy.grpc.decide.PathTemplate.Segment;
-import io.weir.policy.grpc.decide.PathTemplate.Wild;
+import io.weir.policy.grpc.decide.HttpRuleTemplate.Literal;
+import io.weir.policy.grpc.decide.HttpRuleTemplate.Segment;
+import io.weir.policy.grpc.decide.HttpRuleTemplate.Wild;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,11 +29,11 @@ public final class BindingTable<T> {
     public sealed interface Lookup<T> {}
 
     /** @param segments the raw path segments, without the verb */
-    public record Found<T>(T value, PathTemplate template, List<String> segments) implements Lookup<T> {
+    public record Found<T>(T value, HttpRuleTemplate template, List<String> segments) implements Lookup<T> {
         /** The raw value of the variable at this index. */
         public String variable(int index) {
-            PathTemplate.Variable variable = template.variables().get(index);
-            int to = variable.to() == PathTemplate.Variable.OPEN ? segments.size() : variable.to();
+            HttpRuleTemplate.Variable variable = template.variables().get(index);
+            int to = variable.to() == HttpRuleTemplate.Variable.OPEN ? segments.size() : variable.to();
             return String.join("/", segments.subList(variable.from(), to));
         }
     }
@@ -41,7 +41,7 @@ public final class BindingTable<T> {
     /** @param allowed the methods bound to the path, sorted; empty if the path is unknown */
     public record Missed<T>(List<String> allowed) implements Lookup<T> {}
 
-    private record Entry<T>(String method, PathTemplate template, T value) {
+    private record Entry<T>(String method, HttpRuleTemplate template, T value) {
         boolean takes(String asked) {
             return method.equals(ANY_METHOD) || method.equals(asked);
         }
@@ -154,7 +154,7 @@ public final class BindingTable<T> {
         private final Map<String, T> known = new HashMap<>();
 
         /** Adds a binding and returns null, or returns the conflicting binding and adds nothing. */
-        public @Nullable T add(String method, PathTemplate template, T value) {
+        public @Nullable T add(String method, HttpRuleTemplate template, T value) {
             T other = known.putIfAbsent(method + ' ' + template.shape(), value);
             if (other != null) {
                 return other;

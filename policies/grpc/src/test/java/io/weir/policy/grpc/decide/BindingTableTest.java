@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.weir.policy.grpc.decide.BindingTable.Found;
 import io.weir.policy.grpc.decide.BindingTable.Lookup;
 import io.weir.policy.grpc.decide.BindingTable.Missed;
-import io.weir.policy.grpc.decide.PathTemplate.Malformed;
+import io.weir.policy.grpc.decide.HttpRuleTemplate.Malformed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -90,7 +90,7 @@ final class BindingTableTest {
         BindingTable.Builder<String> table = new BindingTable.Builder<>();
         for (String binding : BINDINGS) {
             int space = binding.indexOf(' ');
-            PathTemplate template = PathTemplate.parse(binding.substring(space + 1));
+            HttpRuleTemplate template = HttpRuleTemplate.parse(binding.substring(space + 1));
             assertThat(table.add(binding.substring(0, space), template, binding))
                     .isNull();
         }
@@ -100,9 +100,11 @@ final class BindingTableTest {
     @Test
     void theSamePathsTwiceForOneMethodAreFound() throws Malformed {
         BindingTable.Builder<String> table = new BindingTable.Builder<>();
-        table.add("GET", PathTemplate.parse("/v1/{name=a/*}"), "first");
-        assertThat(table.add("GET", PathTemplate.parse("/v1/a/{id}"), "second")).isEqualTo("first");
-        assertThat(table.add("POST", PathTemplate.parse("/v1/a/{id}"), "third")).isNull();
+        table.add("GET", HttpRuleTemplate.parse("/v1/{name=a/*}"), "first");
+        assertThat(table.add("GET", HttpRuleTemplate.parse("/v1/a/{id}"), "second"))
+                .isEqualTo("first");
+        assertThat(table.add("POST", HttpRuleTemplate.parse("/v1/a/{id}"), "third"))
+                .isNull();
     }
 
     /** Against the plain definition: all templates are tried one after the other. */
@@ -111,23 +113,23 @@ final class BindingTableTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         for (int turn = 0; turn < 400; turn++) {
-            List<PathTemplate> templates = new ArrayList<>();
-            BindingTable.Builder<PathTemplate> builder = new BindingTable.Builder<>();
+            List<HttpRuleTemplate> templates = new ArrayList<>();
+            BindingTable.Builder<HttpRuleTemplate> builder = new BindingTable.Builder<>();
             for (int i = 0; i < 12; i++) {
-                PathTemplate template = PathTemplate.parse(randomTemplate(random));
+                HttpRuleTemplate template = HttpRuleTemplate.parse(randomTemplate(random));
                 if (builder.add("GET", template, template) == null) {
                     templates.add(template);
                 }
             }
-            BindingTable<PathTemplate> table = builder.build();
+            BindingTable<HttpRuleTemplate> table = builder.build();
             for (int i = 0; i < 20; i++) {
                 String path = randomPath(random);
-                Lookup<PathTemplate> lookup = table.find("GET", path);
+                Lookup<HttpRuleTemplate> lookup = table.find("GET", path);
                 boolean matches = templates.stream().anyMatch(template -> matches(template, path));
                 assertThat(lookup instanceof Found)
                         .as("%s, seed %d", path, seed)
                         .isEqualTo(matches);
-                if (lookup instanceof Found<PathTemplate> found) {
+                if (lookup instanceof Found<HttpRuleTemplate> found) {
                     assertThat(matches(found.template(), path))
                             .as("%s, seed %d", path, seed)
                             .isTrue();
@@ -136,7 +138,7 @@ final class BindingTableTest {
         }
     }
 
-    private static boolean matches(PathTemplate template, String path) {
+    private static boolean matches(HttpRuleTemplate template, String path) {
         String rest = path.substring(1);
         if (!template.verb().isEmpty()) {
             if (!rest.endsWith(":" + template.verb())) {
@@ -146,12 +148,12 @@ final class BindingTableTest {
         }
         String[] segments = rest.split("/", -1);
         int size = template.segments().size();
-        boolean open = template.segments().get(size - 1) == PathTemplate.Wild.REST;
+        boolean open = template.segments().get(size - 1) == HttpRuleTemplate.Wild.REST;
         if (open ? segments.length < size - 1 : segments.length != size) {
             return false;
         }
         for (int i = 0; i < (open ? size - 1 : size); i++) {
-            boolean good = template.segments().get(i) instanceof PathTemplate.Literal literal
+            boolean good = template.segments().get(i) instanceof HttpRuleTemplate.Literal literal
                     ? literal.text().equals(segments[i])
                     : !segments[i].isEmpty();
             if (!good) {
@@ -187,7 +189,7 @@ final class BindingTableTest {
             for (int bit = 0; bit < 12; bit++) {
                 text.append((i >> bit & 1) == 0 ? "/a" : "/*");
             }
-            builder.add("GET", PathTemplate.parse(text + "/end"), i);
+            builder.add("GET", HttpRuleTemplate.parse(text + "/end"), i);
         }
         BindingTable<Integer> table = builder.build();
         String path = "/a".repeat(12) + "/other" + "/a".repeat(2_000);

@@ -19,8 +19,8 @@ import java.util.List;
  * @param verb what stands behind the last colon; empty: there is none
  * @param variables in their order
  */
-public record PathTemplate(List<Segment> segments, String verb, List<Variable> variables) {
-    public PathTemplate {
+public record HttpRuleTemplate(List<Segment> segments, String verb, List<Variable> variables) {
+    public HttpRuleTemplate {
         segments = List.copyOf(segments);
         variables = List.copyOf(variables);
     }
@@ -62,7 +62,7 @@ public record PathTemplate(List<Segment> segments, String verb, List<Variable> v
         }
     }
 
-    public static PathTemplate parse(String text) throws Malformed {
+    public static HttpRuleTemplate parse(String text) throws Malformed {
         return new TemplateParser(text).template();
     }
 
@@ -100,7 +100,7 @@ public record PathTemplate(List<Segment> segments, String verb, List<Variable> v
             this.text = text;
         }
 
-        PathTemplate template() throws Malformed {
+        HttpRuleTemplate template() throws Malformed {
             expect('/', "does not begin with a slash");
             segments(false);
             String verb = "";
@@ -111,7 +111,7 @@ public record PathTemplate(List<Segment> segments, String verb, List<Variable> v
             if (at < text.length()) {
                 throw wrong("has an unexpected \"" + text.charAt(at) + "\" after its end");
             }
-            return new PathTemplate(segments, verb, variables);
+            return new HttpRuleTemplate(segments, verb, variables);
         }
 
         private void segments(boolean inVariable) throws Malformed {

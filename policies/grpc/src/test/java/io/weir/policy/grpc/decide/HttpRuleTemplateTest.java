@@ -3,14 +3,14 @@ package io.weir.policy.grpc.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weir.policy.grpc.decide.PathTemplate.Malformed;
+import io.weir.policy.grpc.decide.HttpRuleTemplate.Malformed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The grammar of paths in google.api.http. */
-final class PathTemplateTest {
+final class HttpRuleTemplateTest {
     @ParameterizedTest(name = "{0} is {1} with {2}")
     @CsvSource(
             delimiter = '|',
@@ -27,11 +27,11 @@ final class PathTemplateTest {
         /demo.Greeter/Say~Hello                 | /demo.Greeter/Say~Hello | ''
         """)
     void aTemplateIsRead(String text, String shape, String variables) throws Malformed {
-        PathTemplate template = PathTemplate.parse(text);
+        HttpRuleTemplate template = HttpRuleTemplate.parse(text);
         assertThat(template.shape()).isEqualTo(shape);
         assertThat(template.variables())
                 .extracting(variable -> variable.field() + " " + variable.from() + "-"
-                        + (variable.to() == PathTemplate.Variable.OPEN ? "end" : "" + variable.to()))
+                        + (variable.to() == HttpRuleTemplate.Variable.OPEN ? "end" : "" + variable.to()))
                 .isEqualTo(
                         variables.replace("''", "").isEmpty()
                                 ? java.util.List.of()
@@ -66,7 +66,7 @@ final class PathTemplateTest {
         /***              | has an unexpected "*" after its end (at character 4)
         """)
     void whatIsNoTemplateIsRefusedWithItsPlace(String text, String why) {
-        assertThatThrownBy(() -> PathTemplate.parse(text))
+        assertThatThrownBy(() -> HttpRuleTemplate.parse(text))
                 .isInstanceOf(Malformed.class)
                 .hasMessage("\"" + text + "\" " + why);
     }
@@ -82,8 +82,8 @@ final class PathTemplateTest {
                 text.append(letters.charAt(random.nextInt(letters.length())));
             }
             try {
-                PathTemplate template = PathTemplate.parse(text.toString());
-                assertThat(PathTemplate.parse(template.shape()).segments())
+                HttpRuleTemplate template = HttpRuleTemplate.parse(text.toString());
+                assertThat(HttpRuleTemplate.parse(template.shape()).segments())
                         .as("%s, seed %d", text, seed)
                         .isEqualTo(template.segments());
             } catch (Malformed e) {
