@@ -2,7 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.config.model.EnumNames;
 import io.weir.config.model.Upstream;
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.HealthDesk.EndpointHealth;
@@ -57,10 +57,10 @@ final class UpstreamResource {
 
     CompletionStage<HttpResponse> drain(AdminRequest call) {
         call.allowQuery(SESSIONS);
-        Drain drain =
+        DrainMode drain =
                 switch (call.query(SESSIONS).orElse("stay")) {
-                    case "stay" -> Drain.SESSIONS_STAY;
-                    case "move" -> Drain.SESSIONS_MOVE;
+                    case "stay" -> DrainMode.SESSIONS_STAY;
+                    case "move" -> DrainMode.SESSIONS_MOVE;
                     default ->
                         throw AdminException.badRequest(SESSIONS, "The value is neither stay nor move.", "stay, move");
                 };
@@ -69,10 +69,10 @@ final class UpstreamResource {
 
     CompletionStage<HttpResponse> undrain(AdminRequest call) {
         call.allowQuery();
-        return set(call, Drain.NO);
+        return set(call, DrainMode.NO);
     }
 
-    private CompletionStage<HttpResponse> set(AdminRequest call, Drain drain) {
+    private CompletionStage<HttpResponse> set(AdminRequest call, DrainMode drain) {
         String upstream = call.segment("upstream");
         String endpoint = call.segment("endpoint");
         return health.drain(upstream, endpoint, drain).thenApply(spread -> {
@@ -96,7 +96,7 @@ final class UpstreamResource {
                     new UpstreamsReport.Drained(
                             upstream,
                             endpoint,
-                            drain != Drain.NO,
+                            drain != DrainMode.NO,
                             spread.get().applied(),
                             spread.get().missing()));
         });

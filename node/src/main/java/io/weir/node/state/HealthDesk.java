@@ -1,6 +1,6 @@
 package io.weir.node.state;
 
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public interface HealthDesk {
     Map<String, String> viewHashes();
 
     /** Starts or stops draining on all nodes. Completes with the replication result; empty for an unknown endpoint. */
-    CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, Drain drain);
+    CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain);
 
     /**
      * @param inFlight cluster-wide in-flight exchanges, as last gossiped

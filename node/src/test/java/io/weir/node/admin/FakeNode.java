@@ -5,7 +5,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
 import io.weir.node.admin.AdminServices.NodeInfo;
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigDesk;
@@ -206,10 +206,10 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
     }
 
     @Override
-    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, Drain drain) {
+    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain) {
         boolean known = upstream.equals("orders") && endpoint.startsWith("127.0.0.1:900");
-        if (known && drain != Drain.NO) {
-            drained.add(drain == Drain.SESSIONS_MOVE ? Drain.moveKey(endpoint) : endpoint);
+        if (known && drain != DrainMode.NO) {
+            drained.add(drain == DrainMode.SESSIONS_MOVE ? DrainMode.moveKey(endpoint) : endpoint);
         } else {
             drained.remove(endpoint);
         }

@@ -3,7 +3,7 @@ package io.weir.node.telemetry;
 import io.weir.config.formation.NodeSettings;
 import io.weir.config.parse.Configuration;
 import io.weir.config.parse.ParseResult;
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.HealthDesk;
@@ -97,7 +97,7 @@ final class SampleNode implements ClusterView, ConfigDesk, HealthDesk {
     }
 
     @Override
-    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, Drain drain) {
+    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain) {
         throw new UnsupportedOperationException();
     }
 }

@@ -1,7 +1,7 @@
 package io.weir.node.control.health;
 
 import io.weir.node.control.shared.ReplicatedValue;
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HealthDesk;
@@ -112,7 +112,7 @@ public final class ClusterHealth implements HealthDesk {
     }
 
     @Override
-    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, Drain drain) {
+    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain) {
         if (!board.has(upstream, endpoint)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -138,12 +138,12 @@ public final class ClusterHealth implements HealthDesk {
         }
 
         /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */
-        CompletionStage<Spread> set(String key, Drain drain) {
-            boolean drains = drain != Drain.NO;
-            boolean moves = drain == Drain.SESSIONS_MOVE;
+        CompletionStage<Spread> set(String key, DrainMode drain) {
+            boolean drains = drain != DrainMode.NO;
+            boolean moves = drain == DrainMode.SESSIONS_MOVE;
             return value.updateAndReport(
-                    all -> all.put(value.self(), key, drains).put(value.self(), Drain.moveKey(key), moves),
-                    all -> is(all, key, drains) && is(all, Drain.moveKey(key), moves));
+                    all -> all.put(value.self(), key, drains).put(value.self(), DrainMode.moveKey(key), moves),
+                    all -> is(all, key, drains) && is(all, DrainMode.moveKey(key), moves));
         }
 
         private static boolean is(LWWMap<String, Boolean> all, String key, boolean value) {

@@ -2,7 +2,7 @@ package io.weir.node.control.health;
 
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.control.health.ClusterHealth.HealthPorts;
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.decide.health.Verdict;
 import io.weir.node.state.EndpointPlan;
@@ -331,7 +331,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
     }
 
     private void updateStatus(EndpointStatus status, Verdict verdict) {
-        boolean moves = verdict.drain() == Drain.SESSIONS_MOVE;
+        boolean moves = verdict.drain() == DrainMode.SESSIONS_MOVE;
         if (verdict.usable() && !moves && (!status.usable() || status.movesSessions())) {
             ports.returning().accept(status);
         }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param reports from any node; only those of {@code probers} count
  */
 public record EndpointView(
-        String endpoint, List<String> probers, List<ProbeReport> reports, List<Ejection> ejections, Drain drain) {
+        String endpoint, List<String> probers, List<ProbeReport> reports, List<Ejection> ejections, DrainMode drain) {
     public EndpointView {
         probers = List.copyOf(probers);
         reports = List.copyOf(reports);

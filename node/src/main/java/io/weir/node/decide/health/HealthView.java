@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * @param observed each member's newest report; those of departed members are ignored
  * @param live members that are up and reachable
- * @param drained drained endpoint keys, each with its {@link Drain#moveKey} if sessions should move
+ * @param drained drained endpoint keys, each with its {@link DrainMode#moveKey} if sessions should move
  */
 public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set<String> drained) {
     public HealthView {
@@ -61,11 +61,11 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
         return Verdict.ofUpstream(views);
     }
 
-    private Drain drain(String key) {
+    private DrainMode drain(String key) {
         if (!drained.contains(key)) {
-            return Drain.NO;
+            return DrainMode.NO;
         }
-        return drained.contains(Drain.moveKey(key)) ? Drain.SESSIONS_MOVE : Drain.SESSIONS_STAY;
+        return drained.contains(DrainMode.moveKey(key)) ? DrainMode.SESSIONS_MOVE : DrainMode.SESSIONS_STAY;
     }
 
     private static ProbeHistory.State state(Report report) {

@@ -17,15 +17,15 @@ import java.util.function.UnaryOperator;
  * @param usable whether it takes traffic, unless drained
  * @param reasons empty if healthy
  */
-public record Verdict(boolean usable, Drain drain, List<Reason> reasons) {
-    public static final Verdict HEALTHY = new Verdict(true, Drain.NO, List.of());
+public record Verdict(boolean usable, DrainMode drain, List<Reason> reasons) {
+    public static final Verdict HEALTHY = new Verdict(true, DrainMode.NO, List.of());
 
     public Verdict {
         reasons = List.copyOf(reasons);
     }
 
     public boolean draining() {
-        return drain != Drain.NO;
+        return drain != DrainMode.NO;
     }
 
     /** The status of each endpoint of one upstream, sorted by name. */

@@ -12,7 +12,7 @@ import io.weir.config.model.Upstream.Retry;
 import io.weir.config.model.Upstream.UpstreamLimits;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
@@ -62,7 +62,7 @@ class ClusterHealthTest {
 
             nodes.get(1)
                     .health
-                    .drain("orders", "127.0.0.1:3", Drain.SESSIONS_MOVE)
+                    .drain("orders", "127.0.0.1:3", DrainMode.SESSIONS_MOVE)
                     .toCompletableFuture()
                     .join();
             Await.until(() -> "all nodes drain", () -> nodes.stream()
@@ -70,7 +70,7 @@ class ClusterHealthTest {
                             && node.status("127.0.0.1:3").movesSessions()));
             nodes.get(2)
                     .health
-                    .drain("orders", "127.0.0.1:3", Drain.SESSIONS_STAY)
+                    .drain("orders", "127.0.0.1:3", DrainMode.SESSIONS_STAY)
                     .toCompletableFuture()
                     .join();
             Await.until(() -> "all nodes keep sessions there", () -> nodes.stream()
@@ -137,7 +137,7 @@ class ClusterHealthTest {
 
     private static Spread drain(Node node) {
         return node.health
-                .drain("orders", "127.0.0.1:3", Drain.SESSIONS_STAY)
+                .drain("orders", "127.0.0.1:3", DrainMode.SESSIONS_STAY)
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
@@ -148,7 +148,7 @@ class ClusterHealthTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             Node node = new Node(cluster, 0);
             assertThat(node.health
-                            .drain("orders", "10.0.0.9:9", Drain.SESSIONS_STAY)
+                            .drain("orders", "10.0.0.9:9", DrainMode.SESSIONS_STAY)
                             .toCompletableFuture()
                             .join())
                     .isEmpty();

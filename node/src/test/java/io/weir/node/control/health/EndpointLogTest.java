@@ -2,7 +2,7 @@ package io.weir.node.control.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.health.Drain;
+import io.weir.node.decide.health.DrainMode;
 import io.weir.node.decide.health.Verdict;
 import io.weir.node.decide.health.Verdict.Reason;
 import io.weir.node.decide.health.Verdict.Reason.Kind;
@@ -20,7 +20,7 @@ class EndpointLogTest {
             member -> "gateway-" + member, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
 
     private static Verdict down(Reason... reasons) {
-        return new Verdict(false, Drain.NO, List.of(reasons));
+        return new Verdict(false, DrainMode.NO, List.of(reasons));
     }
 
     @Test

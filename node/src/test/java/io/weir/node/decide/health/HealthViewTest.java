@@ -67,15 +67,15 @@ final class HealthViewTest {
 
     @Test
     void viewsThatAgreeHaveOneHashAndOthersDoNot() {
-        Verdict down = new Verdict(false, Drain.NO, List.of(Reason.DRAINED));
-        Verdict draining = new Verdict(true, Drain.SESSIONS_STAY, List.of());
+        Verdict down = new Verdict(false, DrainMode.NO, List.of(Reason.DRAINED));
+        Verdict draining = new Verdict(true, DrainMode.SESSIONS_STAY, List.of());
         String hash = ViewHash.of(Map.of("u/e:1", down, "u/e:2", Verdict.HEALTHY));
         assertThat(hash).hasSize(16);
         assertThat(ViewHash.of(Map.of(
                         "u/e:2",
                         Verdict.HEALTHY,
                         "u/e:1",
-                        new Verdict(false, Drain.NO, List.of(Reason.HALF_IS_EJECTED)))))
+                        new Verdict(false, DrainMode.NO, List.of(Reason.HALF_IS_EJECTED)))))
                 .as("reasons may name other witnesses")
                 .isEqualTo(hash);
         assertThat(Set.of(

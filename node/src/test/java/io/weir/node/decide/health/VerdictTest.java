@@ -48,7 +48,7 @@ final class VerdictTest {
                     };
             reports.add(new ProbeReport(NODES.get(i), state, "refused"));
         }
-        EndpointView view = new EndpointView("e", NODES.subList(0, probers), reports, List.of(), Drain.NO);
+        EndpointView view = new EndpointView("e", NODES.subList(0, probers), reports, List.of(), DrainMode.NO);
         assertThat(of(view).usable()).as(reason).isEqualTo(usable);
     }
 
@@ -82,7 +82,7 @@ final class VerdictTest {
                     down ? List.of("a") : List.of(),
                     down ? List.of(new ProbeReport("a", ProbeHistory.State.DOWN, "refused")) : List.of(),
                     ejected ? List.of(new Ejection("a", 1, "5 failures")) : List.of(),
-                    Drain.NO));
+                    DrainMode.NO));
         }
         return views;
     }
@@ -90,20 +90,20 @@ final class VerdictTest {
     @Test
     void anEjectionThatIsOverCountsForNothing() {
         List<EndpointView> views = List.of(
-                new EndpointView("e", List.of(), List.of(), List.of(new Ejection("a", 0, "5 failures")), Drain.NO),
-                new EndpointView("f", List.of(), List.of(), List.of(), Drain.NO));
+                new EndpointView("e", List.of(), List.of(), List.of(new Ejection("a", 0, "5 failures")), DrainMode.NO),
+                new EndpointView("f", List.of(), List.of(), List.of(), DrainMode.NO));
         assertThat(Verdict.ofUpstream(views)).containsEntry("e", Verdict.HEALTHY);
     }
 
     @Test
     void aDrainedEndpointStaysUsableForWhatItHas() {
-        Verdict verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), Drain.SESSIONS_STAY));
-        assertThat(verdict).isEqualTo(new Verdict(true, Drain.SESSIONS_STAY, List.of(Reason.DRAINED)));
+        Verdict verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), DrainMode.SESSIONS_STAY));
+        assertThat(verdict).isEqualTo(new Verdict(true, DrainMode.SESSIONS_STAY, List.of(Reason.DRAINED)));
     }
 
     @Test
     void whetherItsSessionsMoveIsPartOfTheVerdict() {
-        Verdict verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), Drain.SESSIONS_MOVE));
+        Verdict verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), DrainMode.SESSIONS_MOVE));
         assertThat(verdict.draining()).isTrue();
         assertThat(verdict.reasons())
                 .extracting(reason -> reason.text(member -> member))
@@ -114,7 +114,7 @@ final class VerdictTest {
     void aVerdictTellsWhy() {
         Ejection ejection = new Ejection("b", 1, "5 failures");
         List<ProbeReport> reports = List.of(new ProbeReport("a", ProbeHistory.State.DOWN, "connection refused"));
-        assertThat(of(new EndpointView("e", List.of("a", "b", "c"), reports, List.of(ejection), Drain.NO))
+        assertThat(of(new EndpointView("e", List.of("a", "b", "c"), reports, List.of(ejection), DrainMode.NO))
                         .reasons())
                 .extracting(reason -> reason.text(member -> member))
                 .containsExactly(
@@ -161,7 +161,7 @@ final class VerdictTest {
                 ProberSelection.choose(name, NODES, 3),
                 reports,
                 ejections,
-                random.nextBoolean() ? Drain.SESSIONS_MOVE : Drain.NO);
+                random.nextBoolean() ? DrainMode.SESSIONS_MOVE : DrainMode.NO);
     }
 
     private static <T> List<T> shuffled(List<T> list, Random random) {

@@ -1,7 +1,7 @@
 package io.weir.node.decide.health;
 
 /** The drain mode set by an operator. A draining endpoint gets no new clients. */
-public enum Drain {
+public enum DrainMode {
     /** Not draining. */
     NO,
     /** Clients bound by a cookie or learned session stay on the endpoint. */
