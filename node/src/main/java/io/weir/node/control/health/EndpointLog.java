@@ -1,7 +1,7 @@
 package io.weir.node.control.health;
 
-import io.weir.node.decide.health.Verdict;
-import io.weir.node.decide.health.Verdict.Reason;
+import io.weir.node.decide.health.HealthStatus;
+import io.weir.node.decide.health.HealthStatus.Reason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +27,7 @@ final class EndpointLog {
     }
 
     /** @param verdicts all of them, by {@code upstream/endpoint} */
-    void update(Map<String, Verdict> verdicts, long nowNanos) {
+    void update(Map<String, HealthStatus> verdicts, long nowNanos) {
         downSince.keySet().retainAll(verdicts.keySet());
         verdicts.forEach((key, verdict) -> {
             Long since = downSince.get(key);
@@ -46,7 +46,7 @@ final class EndpointLog {
         return "upstream " + key.substring(0, slash) + ": " + key.substring(slash + 1);
     }
 
-    private String down(Verdict verdict) {
+    private String down(HealthStatus verdict) {
         boolean probed = verdict.reasons().stream().anyMatch(reason -> reason.kind() == Reason.Kind.DOWN);
         Reason.Kind kind = probed ? Reason.Kind.DOWN : Reason.Kind.EJECTED;
         Map<String, TreeSet<String>> observers = new TreeMap<>();

@@ -3,8 +3,8 @@ package io.weir.node.control.health;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.control.health.ClusterHealth.HealthPorts;
 import io.weir.node.decide.health.DrainMode;
+import io.weir.node.decide.health.HealthStatus;
 import io.weir.node.decide.health.HealthView;
-import io.weir.node.decide.health.Verdict;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Observations;
@@ -307,7 +307,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
 
     private void updateStatus() {
         HealthView view = new HealthView(observed, live, drained);
-        Map<String, Verdict> verdicts = new TreeMap<>();
+        Map<String, HealthStatus> verdicts = new TreeMap<>();
         for (UpstreamPlan upstream : snapshot.upstreams().values()) {
             List<String> endpoints = java.util.Arrays.stream(upstream.endpoints())
                     .map(EndpointPlan::id)
@@ -321,7 +321,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
                     .forEach((endpoint, verdict) -> verdicts.put(HealthView.key(upstream.name(), endpoint), verdict));
         }
         watched.forEach((key, endpoint) -> {
-            Verdict verdict = verdicts.get(key);
+            HealthStatus verdict = verdicts.get(key);
             if (verdict != null) {
                 updateStatus(endpoint.plan().status(), verdict);
             }
@@ -330,7 +330,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         log.update(verdicts, System.nanoTime());
     }
 
-    private void updateStatus(EndpointStatus status, Verdict verdict) {
+    private void updateStatus(EndpointStatus status, HealthStatus verdict) {
         boolean moves = verdict.drain() == DrainMode.SESSIONS_MOVE;
         if (verdict.usable() && !moves && (!status.usable() || status.movesSessions())) {
             ports.returning().accept(status);

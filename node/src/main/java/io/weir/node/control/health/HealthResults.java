@@ -1,10 +1,10 @@
 package io.weir.node.control.health;
 
 import io.weir.config.model.Upstream.Health;
+import io.weir.node.decide.health.HealthStatus;
 import io.weir.node.decide.health.HealthView;
 import io.weir.node.decide.health.HealthView.ProberSelection;
 import io.weir.node.decide.health.HealthView.ViewHash;
-import io.weir.node.decide.health.Verdict;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.HealthDesk.EndpointHealth;
 import io.weir.node.state.Snapshot;
@@ -27,9 +27,9 @@ final class HealthResults {
     private volatile Judged judged = new Judged(Snapshot.EMPTY, Map.of(), Set.of(), ViewHash.of(Map.of()));
     private volatile Map<String, NodeLoad> loadByNode = Map.of();
 
-    private record Judged(Snapshot snapshot, Map<String, Verdict> verdicts, Set<String> live, String hash) {}
+    private record Judged(Snapshot snapshot, Map<String, HealthStatus> verdicts, Set<String> live, String hash) {}
 
-    void verdicts(Snapshot snapshot, Map<String, Verdict> verdicts, Set<String> live) {
+    void verdicts(Snapshot snapshot, Map<String, HealthStatus> verdicts, Set<String> live) {
         judged = new Judged(snapshot, Map.copyOf(verdicts), Set.copyOf(live), ViewHash.of(verdicts));
     }
 
@@ -66,7 +66,7 @@ final class HealthResults {
 
     private EndpointHealth health(Judged now, UpstreamPlan upstream, EndpointPlan plan) {
         String key = HealthView.key(upstream.name(), plan.id());
-        Verdict verdict = now.verdicts().getOrDefault(key, Verdict.HEALTHY);
+        HealthStatus verdict = now.verdicts().getOrDefault(key, HealthStatus.HEALTHY);
         int probers =
                 upstream.model().health().active().map(Health.Active::probers).orElse(0);
         List<String> names = ProberSelection.choose(key, now.live(), probers).stream()

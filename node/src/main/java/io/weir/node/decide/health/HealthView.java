@@ -37,7 +37,7 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
      *
      * @param probers members that probe each endpoint; 0 without active checks
      */
-    public Map<String, Verdict> verdicts(String upstream, List<String> endpoints, int probers) {
+    public Map<String, HealthStatus> verdicts(String upstream, List<String> endpoints, int probers) {
         List<EndpointView> views = new ArrayList<>();
         for (String endpoint : endpoints) {
             String key = key(upstream, endpoint);
@@ -58,7 +58,7 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
             views.add(new EndpointView(
                     endpoint, ProberSelection.choose(key, live, probers), reports, ejections, drain(key)));
         }
-        return Verdict.ofUpstream(views);
+        return HealthStatus.ofUpstream(views);
     }
 
     private DrainMode drain(String key) {
@@ -85,10 +85,10 @@ public record HealthView(Map<String, NodeHealth> observed, Set<String> live, Set
          *
          * @param verdicts by {@code upstream/endpoint}
          */
-        public static String of(Map<String, Verdict> verdicts) {
+        public static String of(Map<String, HealthStatus> verdicts) {
             long sum = 0;
-            for (Map.Entry<String, Verdict> entry : verdicts.entrySet()) {
-                Verdict verdict = entry.getValue();
+            for (Map.Entry<String, HealthStatus> entry : verdicts.entrySet()) {
+                HealthStatus verdict = entry.getValue();
                 int state = (verdict.usable() ? 1 : 0) | (verdict.draining() ? 2 : 0);
                 sum += Rendezvous.mix(Rendezvous.hash(entry.getKey()) + state);
             }

@@ -1,6 +1,6 @@
 /**
  * Derives endpoint health from observations. Pure; the same data gives the same result on every node. Start with {@code
- * Verdict}.
+ * HealthStatus}.
  */
 @NullMarked
 package io.weir.node.decide.health;

@@ -3,9 +3,9 @@ package io.weir.node.control.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.health.DrainMode;
-import io.weir.node.decide.health.Verdict;
-import io.weir.node.decide.health.Verdict.Reason;
-import io.weir.node.decide.health.Verdict.Reason.Kind;
+import io.weir.node.decide.health.HealthStatus;
+import io.weir.node.decide.health.HealthStatus.Reason;
+import io.weir.node.decide.health.HealthStatus.Reason.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,19 +19,19 @@ class EndpointLogTest {
     private final EndpointLog log = new EndpointLog(
             member -> "gateway-" + member, line -> lines.add("INFO " + line), line -> lines.add("WARN " + line));
 
-    private static Verdict down(Reason... reasons) {
-        return new Verdict(false, DrainMode.NO, List.of(reasons));
+    private static HealthStatus down(Reason... reasons) {
+        return new HealthStatus(false, DrainMode.NO, List.of(reasons));
     }
 
     @Test
     void anEndpointThatGoesDownAndComesBackIsOneLineEach() {
-        Verdict down = down(
+        HealthStatus down = down(
                 new Reason(Kind.DOWN, "2", "connection refused"), new Reason(Kind.DOWN, "1", "connection refused"));
-        log.update(Map.of(KEY, Verdict.HEALTHY), 0);
+        log.update(Map.of(KEY, HealthStatus.HEALTHY), 0);
         log.update(Map.of(KEY, down), 0);
         log.update(Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"))), SECOND);
-        log.update(Map.of(KEY, Verdict.HEALTHY), 12 * SECOND);
-        log.update(Map.of(KEY, Verdict.HEALTHY), 13 * SECOND);
+        log.update(Map.of(KEY, HealthStatus.HEALTHY), 12 * SECOND);
+        log.update(Map.of(KEY, HealthStatus.HEALTHY), 13 * SECOND);
         assertThat(lines)
                 .containsExactly(
                         "WARN upstream web: 127.0.0.1:9201 is down: connection refused (seen by gateway-1, gateway-2)",
@@ -60,7 +60,7 @@ class EndpointLogTest {
     void anEndpointThatIsTakenOutOfTheConfigurationIsForgotten() {
         log.update(Map.of(KEY, down(new Reason(Kind.DOWN, "1", "timeout"))), 0);
         log.update(Map.of(), 0);
-        log.update(Map.of(KEY, Verdict.HEALTHY), 0);
+        log.update(Map.of(KEY, HealthStatus.HEALTHY), 0);
         assertThat(lines).hasSize(1);
     }
 }

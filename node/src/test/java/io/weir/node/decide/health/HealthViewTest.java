@@ -2,8 +2,8 @@ package io.weir.node.decide.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.node.decide.health.HealthStatus.Reason;
 import io.weir.node.decide.health.HealthView.ViewHash;
-import io.weir.node.decide.health.Verdict.Reason;
 import io.weir.protocol.cluster.HealthMessage.NodeHealth;
 import io.weir.protocol.cluster.HealthMessage.Probed;
 import io.weir.protocol.cluster.HealthMessage.Report;
@@ -30,7 +30,7 @@ final class HealthViewTest {
         assertThat(verdict(Set.of("a", "b", "c"), "e:1").usable()).isFalse();
         assertThat(verdict(Set.of("b", "c"), "e:1").usable()).as("one of two").isTrue();
         assertThat(verdict(Set.of("b"), "e:1").usable()).as("one of one").isFalse();
-        assertThat(verdict(Set.of(), "e:1")).as("nobody is left to say so").isEqualTo(Verdict.HEALTHY);
+        assertThat(verdict(Set.of(), "e:1")).as("nobody is left to say so").isEqualTo(HealthStatus.HEALTHY);
     }
 
     @Test
@@ -41,7 +41,7 @@ final class HealthViewTest {
         HealthView view = new HealthView(observed, Set.of("a"), Set.of());
         assertThat(view.verdicts("other", ENDPOINTS, 3))
                 .containsOnlyKeys("e:1", "e:2")
-                .containsEntry("e:1", Verdict.HEALTHY);
+                .containsEntry("e:1", HealthStatus.HEALTHY);
     }
 
     @Test
@@ -54,33 +54,33 @@ final class HealthViewTest {
         HealthView without = new HealthView(observed, Set.of("b"), Set.of());
         assertThat(without.verdicts("u", ENDPOINTS, 0))
                 .as("the member that ejected it is gone")
-                .containsEntry("e:1", Verdict.HEALTHY);
+                .containsEntry("e:1", HealthStatus.HEALTHY);
     }
 
     @Test
     void whatAnOperatorDrainsIsDraining() {
         HealthView view = new HealthView(observed, Set.of("a"), Set.of("u/e:2"));
         assertThat(view.verdicts("u", ENDPOINTS, 3).values())
-                .extracting(Verdict::draining)
+                .extracting(HealthStatus::draining)
                 .containsExactly(false, true);
     }
 
     @Test
     void viewsThatAgreeHaveOneHashAndOthersDoNot() {
-        Verdict down = new Verdict(false, DrainMode.NO, List.of(Reason.DRAINED));
-        Verdict draining = new Verdict(true, DrainMode.SESSIONS_STAY, List.of());
-        String hash = ViewHash.of(Map.of("u/e:1", down, "u/e:2", Verdict.HEALTHY));
+        HealthStatus down = new HealthStatus(false, DrainMode.NO, List.of(Reason.DRAINED));
+        HealthStatus draining = new HealthStatus(true, DrainMode.SESSIONS_STAY, List.of());
+        String hash = ViewHash.of(Map.of("u/e:1", down, "u/e:2", HealthStatus.HEALTHY));
         assertThat(hash).hasSize(16);
         assertThat(ViewHash.of(Map.of(
                         "u/e:2",
-                        Verdict.HEALTHY,
+                        HealthStatus.HEALTHY,
                         "u/e:1",
-                        new Verdict(false, DrainMode.NO, List.of(Reason.HALF_IS_EJECTED)))))
+                        new HealthStatus(false, DrainMode.NO, List.of(Reason.HALF_IS_EJECTED)))))
                 .as("reasons may name other witnesses")
                 .isEqualTo(hash);
         assertThat(Set.of(
                         hash,
-                        ViewHash.of(Map.of("u/e:1", Verdict.HEALTHY, "u/e:2", down)),
+                        ViewHash.of(Map.of("u/e:1", HealthStatus.HEALTHY, "u/e:2", down)),
                         ViewHash.of(Map.of("u/e:1", down, "u/e:2", draining)),
                         ViewHash.of(Map.of("u/e:1", down)),
                         ViewHash.of(Map.of())))
@@ -91,7 +91,7 @@ final class HealthViewTest {
         observed.put(member, new NodeHealth(member, 1, Map.of(key, report)));
     }
 
-    private Verdict verdict(Set<String> live, String endpoint) {
+    private HealthStatus verdict(Set<String> live, String endpoint) {
         return Objects.requireNonNull(new HealthView(observed, live, Set.of())
                 .verdicts("u", ENDPOINTS, 3)
                 .get(endpoint));

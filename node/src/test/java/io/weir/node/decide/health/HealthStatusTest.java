@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.health.EndpointView.Ejection;
 import io.weir.node.decide.health.EndpointView.ProbeReport;
+import io.weir.node.decide.health.HealthStatus.Reason;
 import io.weir.node.decide.health.HealthView.ProberSelection;
-import io.weir.node.decide.health.Verdict.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class VerdictTest {
+final class HealthStatusTest {
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
 
     @ParameterizedTest(name = "{0} of {1} probers: usable {2}, as {3}")
@@ -66,7 +66,7 @@ final class VerdictTest {
         "D,     x,     down is down however many",
     })
     void atMostHalfOfAnUpstreamIsEjected(String endpoints, String expected, String reason) {
-        Map<String, Verdict> verdicts = Verdict.ofUpstream(upstream(endpoints));
+        Map<String, HealthStatus> verdicts = HealthStatus.ofUpstream(upstream(endpoints));
         StringBuilder actual = new StringBuilder();
         verdicts.values().forEach(verdict -> actual.append(verdict.usable() ? '.' : 'x'));
         assertThat(actual).as(reason).hasToString(expected);
@@ -92,18 +92,18 @@ final class VerdictTest {
         List<EndpointView> views = List.of(
                 new EndpointView("e", List.of(), List.of(), List.of(new Ejection("a", 0, "5 failures")), DrainMode.NO),
                 new EndpointView("f", List.of(), List.of(), List.of(), DrainMode.NO));
-        assertThat(Verdict.ofUpstream(views)).containsEntry("e", Verdict.HEALTHY);
+        assertThat(HealthStatus.ofUpstream(views)).containsEntry("e", HealthStatus.HEALTHY);
     }
 
     @Test
     void aDrainedEndpointStaysUsableForWhatItHas() {
-        Verdict verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), DrainMode.SESSIONS_STAY));
-        assertThat(verdict).isEqualTo(new Verdict(true, DrainMode.SESSIONS_STAY, List.of(Reason.DRAINED)));
+        HealthStatus verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), DrainMode.SESSIONS_STAY));
+        assertThat(verdict).isEqualTo(new HealthStatus(true, DrainMode.SESSIONS_STAY, List.of(Reason.DRAINED)));
     }
 
     @Test
     void whetherItsSessionsMoveIsPartOfTheVerdict() {
-        Verdict verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), DrainMode.SESSIONS_MOVE));
+        HealthStatus verdict = of(new EndpointView("e", List.of(), List.of(), List.of(), DrainMode.SESSIONS_MOVE));
         assertThat(verdict.draining()).isTrue();
         assertThat(verdict.reasons())
                 .extracting(reason -> reason.text(member -> member))
@@ -140,7 +140,7 @@ final class VerdictTest {
                     shuffled(view.ejections(), random),
                     view.drain())));
             Collections.shuffle(shuffled, random);
-            assertThat(Verdict.ofUpstream(shuffled)).as("seed %s", seed).isEqualTo(Verdict.ofUpstream(views));
+            assertThat(HealthStatus.ofUpstream(shuffled)).as("seed %s", seed).isEqualTo(HealthStatus.ofUpstream(views));
         }
     }
 
@@ -170,7 +170,7 @@ final class VerdictTest {
         return copy;
     }
 
-    private static Verdict of(EndpointView view) {
-        return Objects.requireNonNull(Verdict.ofUpstream(List.of(view)).get(view.endpoint()));
+    private static HealthStatus of(EndpointView view) {
+        return Objects.requireNonNull(HealthStatus.ofUpstream(List.of(view)).get(view.endpoint()));
     }
 }

@@ -17,10 +17,10 @@ import java.util.function.UnaryOperator;
  * @param usable whether it takes traffic, unless drained
  * @param reasons empty if healthy
  */
-public record Verdict(boolean usable, DrainMode drain, List<Reason> reasons) {
-    public static final Verdict HEALTHY = new Verdict(true, DrainMode.NO, List.of());
+public record HealthStatus(boolean usable, DrainMode drain, List<Reason> reasons) {
+    public static final HealthStatus HEALTHY = new HealthStatus(true, DrainMode.NO, List.of());
 
-    public Verdict {
+    public HealthStatus {
         reasons = List.copyOf(reasons);
     }
 
@@ -29,13 +29,13 @@ public record Verdict(boolean usable, DrainMode drain, List<Reason> reasons) {
     }
 
     /** The status of each endpoint of one upstream, sorted by name. */
-    public static Map<String, Verdict> ofUpstream(Collection<EndpointView> endpoints) {
+    public static Map<String, HealthStatus> ofUpstream(Collection<EndpointView> endpoints) {
         // Sort by name, not time left: clocks differ, and all nodes must eject the same endpoints.
         List<EndpointView> ordered = endpoints.stream()
                 .sorted(Comparator.comparing(EndpointView::endpoint))
                 .toList();
         int mayEject = ordered.size() / 2;
-        Map<String, Verdict> verdicts = new TreeMap<>();
+        Map<String, HealthStatus> verdicts = new TreeMap<>();
         for (EndpointView endpoint : ordered) {
             List<Reason> reasons = new ArrayList<>();
             boolean usable = !isDown(endpoint, reasons);
@@ -52,7 +52,7 @@ public record Verdict(boolean usable, DrainMode drain, List<Reason> reasons) {
                 case SESSIONS_STAY -> reasons.add(Reason.DRAINED);
                 case SESSIONS_MOVE -> reasons.add(Reason.DRAINED_WITH_SESSIONS);
             }
-            verdicts.put(endpoint.endpoint(), new Verdict(usable, endpoint.drain(), reasons));
+            verdicts.put(endpoint.endpoint(), new HealthStatus(usable, endpoint.drain(), reasons));
         }
         return verdicts;
     }
