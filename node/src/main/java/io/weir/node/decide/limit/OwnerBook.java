@@ -41,7 +41,7 @@ public final class OwnerBook {
     private final long incarnation;
     private final LimitTimes times;
     private final MemberList members;
-    private final Map<BucketKey, Bucket> buckets = new HashMap<>();
+    private final Map<BucketKey, OwnerBucket> buckets = new HashMap<>();
     private final List<Reply> pendingMessages = new ArrayList<>();
     private final long begunNanos;
     private final boolean resumed;
@@ -113,7 +113,7 @@ public final class OwnerBook {
         Timeline timeline = Timeline.of(carry.timeline(), stoppedNanos);
         OwnerBook book = new OwnerBook(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
         book.stoppedNanos = stoppedNanos;
-        carry.buckets().forEach(bucket -> book.buckets.put(bucket.key(), new Bucket(bucket, stoppedNanos)));
+        carry.buckets().forEach(bucket -> book.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
         return book;
     }
 
@@ -221,9 +221,9 @@ public final class OwnerBook {
         }
         for (Held held : pong.held()) {
             long end = nowNanos + LimitTimes.longer(held.lifeNanos());
-            buckets.computeIfAbsent(held.key(), key -> new Bucket(key, timeline))
-                    .adopt(new Bucket.GrantedLease(
-                            held.leaseId(), pong.node(), held.left(), end, Bucket.GrantedLease.UNKNOWN, true));
+            buckets.computeIfAbsent(held.key(), key -> new OwnerBucket(key, timeline))
+                    .adopt(new OwnerBucket.GrantedLease(
+                            held.leaseId(), pong.node(), held.left(), end, OwnerBucket.GrantedLease.UNKNOWN, true));
         }
     }
 
@@ -236,7 +236,7 @@ public final class OwnerBook {
         if (!serves(nowNanos) || isGivenUp(ask)) {
             return Optional.empty();
         }
-        Bucket bucket = bucket(ask.key());
+        OwnerBucket bucket = bucket(ask.key());
         bucket.settle(timeline, nowNanos);
         bucket.unpark(ask.node());
         if (bucket.lower(ask.leaseId(), ask.left())) {
@@ -251,33 +251,33 @@ public final class OwnerBook {
         return echo != Long.MIN_VALUE && echo - ask.askSent() >= times.askAnew();
     }
 
-    private Optional<Grant> decide(Bucket bucket, Ask ask, long nowNanos) {
+    private Optional<Grant> decide(OwnerBucket bucket, Ask ask, long nowNanos) {
         if (buckets.size() > MAX_BUCKETS) {
-            return Optional.of(grant(ask, 0, new Bucket.Decision(0, FULL_HOUSE_PAUSE), 0, 0));
+            return Optional.of(grant(ask, 0, new OwnerBucket.Decision(0, FULL_HOUSE_PAUSE), 0, 0));
         }
         long life = Math.min(times.lease(), members.lifeBeforeAnyWakes(nowNanos));
         if (life <= 0) {
             return Optional.empty();
         }
-        Bucket.Decision decision = bucket.take(ask.node(), ask.wanted(), nowNanos);
+        OwnerBucket.Decision decision = bucket.take(ask.node(), ask.wanted(), nowNanos);
         if (decision.pauseNanos() > 0 && ask.left() > 0) {
             // A prefetch must not cause denials.
-            decision = new Bucket.Decision(decision.tokens(), 0);
+            decision = new OwnerBucket.Decision(decision.tokens(), 0);
         } else if (decision.pauseNanos() > 0
                 && bucket.awaitsReturns(ask.leaseId(), nowNanos, loan -> recall(ask.key(), loan))) {
             if (decision.tokens() == 0) {
                 bucket.park(ask, nowNanos);
                 return Optional.empty();
             }
-            decision = new Bucket.Decision(decision.tokens(), 0);
+            decision = new OwnerBucket.Decision(decision.tokens(), 0);
         } else if (decision.pauseNanos() > 0 && mayBeEmptyByCaution(ask, nowNanos)) {
-            decision = new Bucket.Decision(decision.tokens(), -decision.pauseNanos());
+            decision = new OwnerBucket.Decision(decision.tokens(), -decision.pauseNanos());
         }
         if (decision.tokens() == 0) {
             return Optional.of(grant(ask, 0, decision, 0, 0));
         }
         long id = ++nextLease;
-        bucket.adopt(new Bucket.GrantedLease(
+        bucket.adopt(new OwnerBucket.GrantedLease(
                 id,
                 ask.node(),
                 decision.tokens(),
@@ -301,13 +301,13 @@ public final class OwnerBook {
                 && ask.waiting() <= limit.burst() + limit.ratePerSecond();
     }
 
-    private void recall(BucketKey key, Bucket.GrantedLease loan) {
+    private void recall(BucketKey key, OwnerBucket.GrantedLease loan) {
         // Use an already acknowledged or past time, so that nodes without recall support ignore it.
-        long past = loan.askSent() == Bucket.GrantedLease.UNKNOWN ? members.echo(loan.node()) : loan.askSent();
+        long past = loan.askSent() == OwnerBucket.GrantedLease.UNKNOWN ? members.echo(loan.node()) : loan.askSent();
         pendingMessages.add(new Reply(loan.node(), Grant.recall(key, incarnation, loan.id(), past)));
     }
 
-    private void replyToParked(Bucket bucket, long nowNanos) {
+    private void replyToParked(OwnerBucket bucket, long nowNanos) {
         for (Ask ask : bucket.unpark(nowNanos)) {
             decide(bucket, ask, nowNanos).ifPresent(grant -> pendingMessages.add(new Reply(ask.node(), grant)));
         }
@@ -326,15 +326,15 @@ public final class OwnerBook {
     /** A grant and the node that it is for. */
     public record Reply(String node, Grant grant) {}
 
-    private Grant grant(Ask ask, long id, Bucket.Decision decision, long life, long rest) {
+    private Grant grant(Ask ask, long id, OwnerBucket.Decision decision, long life, long rest) {
         return new Grant(
                 ask.key(), incarnation, id, decision.tokens(), life, decision.pauseNanos(), ask.askSent(), rest);
     }
 
-    private Bucket bucket(BucketKey key) {
-        Bucket known = buckets.get(key);
+    private OwnerBucket bucket(BucketKey key) {
+        OwnerBucket known = buckets.get(key);
         if (known == null) {
-            known = new Bucket(key, timeline);
+            known = new OwnerBucket(key, timeline);
             if (buckets.size() <= MAX_BUCKETS) {
                 buckets.put(key, known);
             }
@@ -344,7 +344,7 @@ public final class OwnerBook {
 
     public void returned(Return back, long nowNanos) {
         advance(nowNanos);
-        Bucket bucket = buckets.get(back.key());
+        OwnerBucket bucket = buckets.get(back.key());
         if (bucket != null && !recovering && !frozen) {
             bucket.settle(timeline, nowNanos);
             bucket.giveBack(back.leaseId(), back.tokens());
@@ -448,7 +448,7 @@ public final class OwnerBook {
     /** A bucket's state, for operators and invariant tests. */
     public View view(BucketKey key, long nowNanos) {
         advance(nowNanos);
-        Bucket bucket = buckets.getOrDefault(key, new Bucket(key, timeline));
+        OwnerBucket bucket = buckets.getOrDefault(key, new OwnerBucket(key, timeline));
         bucket.settle(timeline, nowNanos);
         List<View.Lease> leases = bucket.loans().stream()
                 .map(loan -> new View.Lease(loan.node(), loan.tokens(), loan.endNanos() - nowNanos))

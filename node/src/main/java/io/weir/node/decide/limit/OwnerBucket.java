@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The shares of silent members are deducted from capacity and rate. A lease counts in full until its node reports
  * the remainder or returns it; on expiry it counts as spent.
  */
-final class Bucket {
+final class OwnerBucket {
     /** How long a lease request counts as demand. */
     private static final long DEMAND_NANOS = 200_000_000;
 
@@ -82,13 +82,13 @@ final class Bucket {
     record Decision(long tokens, long pauseNanos) {}
 
     /** An unused bucket: empty when the timeline began and refilled since. */
-    Bucket(BucketKey key, Timeline timeline) {
+    OwnerBucket(BucketKey key, Timeline timeline) {
         this.key = key;
         this.capacity = key.limit().burst();
         this.settledNanos = timeline.begin();
     }
 
-    Bucket(Carry.Carried carried, long nowNanos) {
+    OwnerBucket(Carry.Carried carried, long nowNanos) {
         this.key = carried.key();
         this.capacity = key.limit().burst();
         this.tokens = carried.tokens();
@@ -295,7 +295,7 @@ final class Bucket {
         if (!loans.isEmpty()) {
             return false;
         }
-        Bucket fresh = new Bucket(key, timeline);
+        OwnerBucket fresh = new OwnerBucket(key, timeline);
         fresh.settle(timeline, nowNanos);
         return tokens >= fresh.tokens;
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class BucketTest {
+class OwnerBucketTest {
     private static final BucketKey KEY = BucketKey.of(Fixture.limit(100, 30), "k");
     private static final long LEASE = ms(500);
 
@@ -24,7 +24,7 @@ class BucketTest {
 
     @Test
     void whatIsLeasedLeavesNoRoomForRefill() {
-        Bucket bucket = settled(full, 0);
+        OwnerBucket bucket = settled(full, 0);
         lease(bucket, 1, 30, 0);
         bucket.settle(full, ms(400));
         assertThat(bucket.tokens()).isZero();
@@ -32,7 +32,7 @@ class BucketTest {
 
     @Test
     void aLeaseThatEndsIsTakenAsSpent() {
-        Bucket bucket = settled(full, 0);
+        OwnerBucket bucket = settled(full, 0);
         lease(bucket, 1, 30, 0);
         bucket.settle(full, LEASE + ms(100));
         assertThat(bucket.leased()).isZero();
@@ -41,7 +41,7 @@ class BucketTest {
 
     @Test
     void whatANodeHasSpentMakesRoomAtOnce() {
-        Bucket bucket = settled(full, 0);
+        OwnerBucket bucket = settled(full, 0);
         lease(bucket, 1, 30, 0);
         bucket.lower(1, 5);
         bucket.settle(full, ms(100));
@@ -51,13 +51,13 @@ class BucketTest {
 
     @Test
     void returnedTokensComeBackWhileTheLeaseIsLiveAndOnlyOnce() {
-        Bucket bucket = settled(full, 0);
+        OwnerBucket bucket = settled(full, 0);
         lease(bucket, 1, 30, 0);
         bucket.giveBack(1, 12);
         bucket.giveBack(1, 12);
         assertThat(bucket.tokens()).isEqualTo(12);
 
-        Bucket late = settled(full, 0);
+        OwnerBucket late = settled(full, 0);
         lease(late, 1, 30, 0);
         late.settle(full, LEASE);
         late.giveBack(1, 12);
@@ -66,7 +66,7 @@ class BucketTest {
 
     @Test
     void twoNodesThatWantEverythingShareByDemand() {
-        Bucket bucket = settled(full, 0);
+        OwnerBucket bucket = settled(full, 0);
         bucket.take("a", 20, 0);
         bucket.giveBack(0, 0);
         assertThat(bucket.take("b", 40, ms(1)).tokens())
@@ -77,9 +77,9 @@ class BucketTest {
 
     @Test
     void anEmptyBucketSaysUntilWhen() {
-        Bucket bucket = settled(full, 0);
+        OwnerBucket bucket = settled(full, 0);
         bucket.take("a", 30, 0);
-        Bucket.Decision denied = bucket.take("a", 1, 0);
+        OwnerBucket.Decision denied = bucket.take("a", 1, 0);
         assertThat(denied.tokens()).isZero();
         assertThat(denied.pauseNanos()).as("one token at 100/s").isEqualTo(ms(10));
     }
@@ -88,7 +88,7 @@ class BucketTest {
     void silentMembersAreTakenOffCapacityAndRateFromTheirVeryMoment() {
         Timeline timeline = new Timeline(-ms(3_600_000));
         timeline.change(0, List.of(new Timeline.Silent("c", Set.of("a", "b", "c"), -Timeline.LONG_AGO)));
-        Bucket bucket = settled(timeline, ms(1000));
+        OwnerBucket bucket = settled(timeline, ms(1000));
         assertThat(bucket.tokens()).as("30 less a third").isCloseTo(20, within());
         bucket.take("a", 20, ms(1000));
         bucket.settle(timeline, ms(1150));
@@ -102,7 +102,7 @@ class BucketTest {
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void tokensAndLeasesNeverExceedTheBurst(long seed) {
         Random random = new Random(seed);
-        Bucket bucket = settled(full, 0);
+        OwnerBucket bucket = settled(full, 0);
         long now = 0;
         for (long id = 1; id < 5_000; id++) {
             now += random.nextInt((int) ms(40));
@@ -131,16 +131,16 @@ class BucketTest {
         return org.assertj.core.data.Offset.offset(0.01);
     }
 
-    private static Bucket settled(Timeline timeline, long now) {
-        Bucket bucket = new Bucket(KEY, timeline);
+    private static OwnerBucket settled(Timeline timeline, long now) {
+        OwnerBucket bucket = new OwnerBucket(KEY, timeline);
         bucket.settle(timeline, now);
         return bucket;
     }
 
-    private static void lease(Bucket bucket, long id, long tokens, long now) {
+    private static void lease(OwnerBucket bucket, long id, long tokens, long now) {
         long taken = tokens == 30 ? bucket.take("a", 30, now).tokens() : tokens;
         if (taken > 0) {
-            bucket.adopt(new Bucket.GrantedLease(id, "a", taken, now + LEASE, now, true));
+            bucket.adopt(new OwnerBucket.GrantedLease(id, "a", taken, now + LEASE, now, true));
         }
     }
 }
