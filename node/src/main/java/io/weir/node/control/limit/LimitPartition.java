@@ -2,7 +2,7 @@ package io.weir.node.control.limit;
 
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.limit.LimitPartitionCommand.Own;
-import io.weir.node.decide.limit.Carry;
+import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.OwnerBook;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitMessage;
@@ -175,7 +175,7 @@ final class LimitPartition {
             return OwnerBook.first(
                     partition, incarnation, node.self(), node.heartbeats().members(), node.times(), now);
         }
-        Optional<Carry> carry =
+        Optional<HandoverState> carry =
                 left.filter(one -> one.incarnation() == incarnation - 1).map(LimitWire::carry);
         long stopped = node.owned().whenStopped(partition, incarnation - 1, begunNanos);
         return carry.map(one -> OwnerBook.resume(

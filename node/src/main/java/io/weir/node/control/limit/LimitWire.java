@@ -2,7 +2,7 @@ package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Carry;
+import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.Limit;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitTerms;
@@ -52,7 +52,7 @@ final class LimitWire {
         return terms.stream().map(LimitWire::limit).toList();
     }
 
-    static LimitCarry carry(Carry carry) {
+    static LimitCarry carry(HandoverState carry) {
         Terms terms = new Terms();
         List<LimitCarry.Bucket> buckets = carry.buckets().stream()
                 .map(bucket -> new LimitCarry.Bucket(
@@ -75,38 +75,38 @@ final class LimitWire {
         return new LimitCarry(carry.partition(), carry.incarnation(), silences, terms.list(), buckets);
     }
 
-    static Carry carry(LimitCarry carry) {
+    static HandoverState carry(LimitCarry carry) {
         List<Limit> limits = limits(carry.terms());
-        List<Carry.Carried> buckets = carry.buckets().stream()
-                .map(bucket -> new Carry.Carried(
+        List<HandoverState.Carried> buckets = carry.buckets().stream()
+                .map(bucket -> new HandoverState.Carried(
                         BucketKey.of(limits.get(bucket.terms()), bucket.key()),
                         bucket.tokens(),
                         bucket.leases().stream()
-                                .map(lease -> new Carry.CarriedLease(
+                                .map(lease -> new HandoverState.CarriedLease(
                                         lease.id(), lease.node(), lease.tokens(), lease.endsInNanos()))
                                 .toList()))
                 .toList();
-        List<Carry.Aged> timeline = carry.silences().stream()
-                .map(silence -> new Carry.Aged(
+        List<HandoverState.Aged> timeline = carry.silences().stream()
+                .map(silence -> new HandoverState.Aged(
                         silence.ageNanos(),
                         silence.members().stream()
-                                .map(member -> new Carry.Silent(
+                                .map(member -> new HandoverState.Silent(
                                         member.name(),
                                         member.told(),
-                                        member.gainsNanos() == 0 ? Carry.LONG : member.gainsNanos()))
+                                        member.gainsNanos() == 0 ? HandoverState.LONG : member.gainsNanos()))
                                 .toList()))
                 .toList();
-        return new Carry(carry.partition(), carry.incarnation(), timeline, buckets);
+        return new HandoverState(carry.partition(), carry.incarnation(), timeline, buckets);
     }
 
     /** Approximate wire size of the handover state, in bytes. */
-    static long size(Carry carry) {
+    static long size(HandoverState carry) {
         long size = 0;
-        for (Carry.Carried bucket : carry.buckets()) {
+        for (HandoverState.Carried bucket : carry.buckets()) {
             size += 40L + bucket.key().bytes().length + 120L * bucket.leases().size();
         }
-        for (Carry.Aged aged : carry.timeline()) {
-            for (Carry.Silent silent : aged.silent()) {
+        for (HandoverState.Aged aged : carry.timeline()) {
+            for (HandoverState.Silent silent : aged.silent()) {
                 size += 60L + 50L * silent.told().size();
             }
             size += 30;

@@ -3,7 +3,7 @@ package io.weir.node.control.limit;
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.limit.LimitPartitionCommand.Own;
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Carry;
+import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.Limit;
 import io.weir.node.decide.limit.OwnerBook;
@@ -210,7 +210,7 @@ final class PartitionOwner {
         long now = now();
         node.owned().remove(owned);
         node.pingSoon().run();
-        Optional<Carry> carry = book.carry(now).filter(one -> LimitWire.size(one) <= MAX_CARRY);
+        Optional<HandoverState> carry = book.carry(now).filter(one -> LimitWire.size(one) <= MAX_CARRY);
         if (carry.isEmpty() || owned.outdated) {
             return Behaviors.stopped();
         }

@@ -102,7 +102,7 @@ public final class OwnerBook {
      * @param stoppedNanos the previous owner had stopped by then; refill starts there
      */
     public static OwnerBook resume(
-            Carry carry,
+            HandoverState carry,
             long incarnation,
             String self,
             Collection<String> members,
@@ -400,13 +400,13 @@ public final class OwnerBook {
     }
 
     /** Stops granting permanently and returns the handover state. Empty during recovery, when it is unreliable. */
-    public Optional<Carry> carry(long nowNanos) {
+    public Optional<HandoverState> carry(long nowNanos) {
         forgetIdle(nowNanos);
         frozen = true;
         if (recovering) {
             return Optional.empty();
         }
-        return Optional.of(new Carry(
+        return Optional.of(new HandoverState(
                 partition,
                 incarnation,
                 timeline.aged(nowNanos),

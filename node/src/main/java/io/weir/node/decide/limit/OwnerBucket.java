@@ -88,7 +88,7 @@ final class OwnerBucket {
         this.settledNanos = timeline.begin();
     }
 
-    OwnerBucket(Carry.Carried carried, long nowNanos) {
+    OwnerBucket(HandoverState.Carried carried, long nowNanos) {
         this.key = carried.key();
         this.capacity = key.limit().burst();
         this.tokens = carried.tokens();
@@ -300,12 +300,12 @@ final class OwnerBucket {
         return tokens >= fresh.tokens;
     }
 
-    Carry.Carried carry(long nowNanos) {
-        return new Carry.Carried(
+    HandoverState.Carried carry(long nowNanos) {
+        return new HandoverState.Carried(
                 key,
                 tokens,
                 loans.stream()
-                        .map(loan -> new Carry.CarriedLease(
+                        .map(loan -> new HandoverState.CarriedLease(
                                 loan.id(), loan.node(), loan.tokens(), loan.endNanos() - nowNanos))
                         .toList());
     }

@@ -35,7 +35,7 @@ final class Timeline {
     }
 
     /** Rebases a former owner's timeline, so that its handover time becomes {@code nowNanos}. */
-    static Timeline of(List<Carry.Aged> aged, long nowNanos) {
+    static Timeline of(List<HandoverState.Aged> aged, long nowNanos) {
         Timeline timeline = new Timeline(nowNanos);
         timeline.segments.clear();
         aged.forEach(segment -> timeline.segments.add(new Segment(
@@ -46,12 +46,12 @@ final class Timeline {
         return timeline;
     }
 
-    List<Carry.Aged> aged(long nowNanos) {
+    List<HandoverState.Aged> aged(long nowNanos) {
         return segments.stream()
-                .map(segment -> new Carry.Aged(
+                .map(segment -> new HandoverState.Aged(
                         nowNanos - segment.fromNanos(),
                         segment.silent().stream()
-                                .map(silent -> new Carry.Silent(
+                                .map(silent -> new HandoverState.Silent(
                                         silent.member(),
                                         List.copyOf(silent.told()),
                                         nowNanos - silent.gainsFromNanos()))

@@ -176,7 +176,7 @@ class OwnerBookTest {
     void anOwnerThatStopsInPeaceHandsOverTokensAndLeases() {
         OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
         Grant grant = before.ask(ask(KEY, "b", 10, 0), ms(1)).orElseThrow();
-        Carry carry = before.carry(ms(10)).orElseThrow();
+        HandoverState carry = before.carry(ms(10)).orElseThrow();
         assertThat(before.ask(ask(KEY, "b", 10, 0), ms(11))).as("stopped").isEmpty();
 
         // Another machine, another clock.
@@ -198,7 +198,7 @@ class OwnerBookTest {
     @Test
     void whatSharesMayHaveSpentDuringAHandoverIsTakenOff() {
         OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
-        Carry carry = before.carry(ms(10)).orElseThrow();
+        HandoverState carry = before.carry(ms(10)).orElseThrow();
         OwnerBook after = OwnerBook.resume(carry, 2, "b", ABC, TIMES, ms(900), ms(900));
         ping(after, ms(900), a, b, c);
         assertThat(after.view(KEY, ms(900)).tokens())
@@ -211,7 +211,7 @@ class OwnerBookTest {
         OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
         LeaseMessage.Ping late = before.ping("b", ms(9));
         ping(before, ms(300), a, c);
-        Carry carry = before.carry(ms(310)).orElseThrow();
+        HandoverState carry = before.carry(ms(310)).orElseThrow();
         OwnerBook after = OwnerBook.resume(carry, 2, "c", ABC, TIMES, ms(850), ms(850));
         b.ping(late, ms(900));
         ping(after, ms(901), a, b, c);

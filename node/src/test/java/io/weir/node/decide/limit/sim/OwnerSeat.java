@@ -1,6 +1,6 @@
 package io.weir.node.decide.limit.sim;
 
-import io.weir.node.decide.limit.Carry;
+import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
@@ -154,8 +154,8 @@ final class OwnerSeat {
     }
 
     /** Stops in peace. */
-    Optional<Carry> handOver() {
-        Optional<Carry> carry = book.carry(now());
+    Optional<HandoverState> handOver() {
+        Optional<HandoverState> carry = book.carry(now());
         stop();
         node.desk().ping();
         return carry;

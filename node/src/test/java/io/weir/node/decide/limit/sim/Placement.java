@@ -1,6 +1,6 @@
 package io.weir.node.decide.limit.sim;
 
-import io.weir.node.decide.limit.Carry;
+import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LimitTimes;
 import io.weir.node.decide.limit.OwnerBook;
@@ -23,7 +23,7 @@ final class Placement {
     private final SplittableRandom random;
     private final int partition;
     private @Nullable OwnerSeat seat;
-    private Optional<Carry> left = Optional.empty();
+    private Optional<HandoverState> left = Optional.empty();
     private long incarnations;
     private @Nullable SimNode chosen;
     private final List<Held> held = new ArrayList<>();
@@ -71,7 +71,7 @@ final class Placement {
             return;
         }
         world.trace(old.node(), "hands over");
-        Optional<Carry> carry = old.handOver();
+        Optional<HandoverState> carry = old.handOver();
         if (world.isPrompt() || random.nextInt(8) != 0) {
             left = carry.or(() -> left);
         }

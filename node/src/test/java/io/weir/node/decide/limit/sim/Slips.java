@@ -1,6 +1,6 @@
 package io.weir.node.decide.limit.sim;
 
-import io.weir.node.decide.limit.Carry;
+import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
@@ -18,8 +18,11 @@ enum Slips implements Slip {
         @Override
         public OwnerBook recovered(
                 int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long now) {
-            Carry full = new Carry(
-                    partition, incarnation - 1, List.of(new Carry.Aged(3_600 * Setting.SECOND, List.of())), List.of());
+            HandoverState full = new HandoverState(
+                    partition,
+                    incarnation - 1,
+                    List.of(new HandoverState.Aged(3_600 * Setting.SECOND, List.of())),
+                    List.of());
             return OwnerBook.resume(full, incarnation, self, members, times, now, now);
         }
     },

@@ -7,11 +7,11 @@ import java.util.List;
  *
  * @param incarnation of the stopping owner; only the next incarnation may use this state
  */
-public record Carry(int partition, long incarnation, List<Aged> timeline, List<Carried> buckets) {
+public record HandoverState(int partition, long incarnation, List<Aged> timeline, List<Carried> buckets) {
     /** Long enough for any share to have filled. */
     public static final long LONG = Timeline.LONG_AGO;
 
-    public Carry {
+    public HandoverState {
         timeline = List.copyOf(timeline);
         buckets = List.copyOf(buckets);
     }
