@@ -5,9 +5,9 @@ import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Cell;
 import io.weir.node.decide.limit.CellTable;
 import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.LimitTimes;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.node.decide.limit.Pulse;
@@ -261,7 +261,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
         @Override
         public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
-            Cell cell = table.find(key, start, end);
+            LimitCell cell = table.find(key, start, end);
             if (cell == null) {
                 return Admission.WAIT;
             }
@@ -271,10 +271,10 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                 answer.set(admission, fillNanos(table.limit(), admission));
                 return Admission.ADMITTED;
             }
-            if (admission == Cell.WAIT) {
+            if (admission == LimitCell.WAIT) {
                 return Admission.WAIT;
             }
-            answer.set(0, Cell.resetNanos(admission));
+            answer.set(0, LimitCell.resetNanos(admission));
             return Admission.DENIED;
         }
 

@@ -2,8 +2,8 @@ package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.control.limit.ClusterLimits.ClusterLimiter;
-import io.weir.node.decide.limit.Cell;
 import io.weir.node.decide.limit.CellTable;
+import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitAnswer;
@@ -28,7 +28,7 @@ final class LeaseWaitQueue {
 
     private final NodeBook book;
     private final ConcurrentLinkedQueue<Newcomer> newcomers = new ConcurrentLinkedQueue<>();
-    private final Map<Cell, ArrayDeque<Waiting>> waiting = new HashMap<>();
+    private final Map<LimitCell, ArrayDeque<Waiting>> waiting = new HashMap<>();
     private final IdentityHashMap<Executor, List<Runnable>> decided = new IdentityHashMap<>();
 
     private record Newcomer(CellTable table, byte[] key, Waiting waiting) {}
@@ -46,7 +46,7 @@ final class LeaseWaitQueue {
 
     void admitNewcomers(long nowNanos) {
         for (Newcomer one = newcomers.poll(); one != null; one = newcomers.poll()) {
-            Cell cell = book.cell(one.table(), one.key(), nowNanos);
+            LimitCell cell = book.cell(one.table(), one.key(), nowNanos);
             if (cell == null) {
                 tell(one.waiting(), Admission.DENIED, 0, LOOK_AGAIN_NANOS);
                 continue;
@@ -59,14 +59,14 @@ final class LeaseWaitQueue {
     }
 
     /** Decides as many requests as the cell can. The rest keep waiting while another lease is requested. */
-    void decide(Cell cell, long nowNanos) {
+    void decide(LimitCell cell, long nowNanos) {
         ArrayDeque<Waiting> queue = waiting.get(cell);
         if (queue == null) {
             return;
         }
         while (!queue.isEmpty()) {
             long admission = cell.admit(nowNanos);
-            if (admission == Cell.WAIT && nowNanos - queue.element().sinceNanos() < Cell.MAX_WAIT_NANOS) {
+            if (admission == LimitCell.WAIT && nowNanos - queue.element().sinceNanos() < LimitCell.MAX_WAIT_NANOS) {
                 book.await(cell, 0);
                 return;
             }
@@ -76,8 +76,8 @@ final class LeaseWaitQueue {
         waiting.remove(cell);
     }
 
-    private void decide(Cell cell, Waiting one, long admission) {
-        boolean admitAnyway = admission == Cell.WAIT && cell.key().limit().whenOwnerLost() == WhenOwnerLost.ADMIT;
+    private void decide(LimitCell cell, Waiting one, long admission) {
+        boolean admitAnyway = admission == LimitCell.WAIT && cell.key().limit().whenOwnerLost() == WhenOwnerLost.ADMIT;
         if (admission >= 0 || admitAnyway) {
             long left = admitAnyway ? cell.key().limit().burst() - 1 : admission;
             tell(
@@ -86,13 +86,17 @@ final class LeaseWaitQueue {
                     left,
                     ClusterLimiter.fillNanos(cell.key().limit(), left));
         } else {
-            tell(one, Admission.DENIED, 0, admission == Cell.WAIT ? LOOK_AGAIN_NANOS : Cell.resetNanos(admission));
+            tell(
+                    one,
+                    Admission.DENIED,
+                    0,
+                    admission == LimitCell.WAIT ? LOOK_AGAIN_NANOS : LimitCell.resetNanos(admission));
         }
     }
 
     /** Re-evaluates waiting requests for lost owners and timeouts. */
     void recheck(long nowNanos) {
-        for (Cell cell : List.copyOf(waiting.keySet())) {
+        for (LimitCell cell : List.copyOf(waiting.keySet())) {
             decide(cell, nowNanos);
         }
     }

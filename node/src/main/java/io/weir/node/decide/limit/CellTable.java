@@ -16,7 +16,7 @@ public final class CellTable {
     private final NodeBook book;
     private final Limit limit;
     private final long seed;
-    private volatile AtomicReferenceArray<@Nullable Cell> cells = new AtomicReferenceArray<>(MIN_SIZE);
+    private volatile AtomicReferenceArray<@Nullable LimitCell> cells = new AtomicReferenceArray<>(MIN_SIZE);
     private int size;
 
     CellTable(Limit limit, NodeBook book) {
@@ -30,12 +30,12 @@ public final class CellTable {
     }
 
     /** Any thread. Null if the node has no cell for this key. */
-    public @Nullable Cell find(byte[] bytes, int start, int end) {
+    public @Nullable LimitCell find(byte[] bytes, int start, int end) {
         long hash = BucketKey.hash(seed, bytes, start, end);
-        AtomicReferenceArray<@Nullable Cell> now = cells;
+        AtomicReferenceArray<@Nullable LimitCell> now = cells;
         int mask = now.length() - 1;
         for (int i = (int) hash & mask; ; i = (i + 1) & mask) {
-            Cell cell = now.get(i);
+            LimitCell cell = now.get(i);
             if (cell == null || cell.key.hash() == hash && cell.key.hasBytes(bytes, start, end)) {
                 return cell;
             }
@@ -43,9 +43,9 @@ public final class CellTable {
     }
 
     /** Control side only; takes ownership of {@code bytes}. */
-    Cell add(byte[] bytes, long nowNanos) {
+    LimitCell add(byte[] bytes, long nowNanos) {
         BucketKey key = BucketKey.of(limit, bytes);
-        Cell cell = new Cell(key, book.owner(key.partition()), book, nowNanos);
+        LimitCell cell = new LimitCell(key, book.owner(key.partition()), book, nowNanos);
         if (2 * (size + 1) > cells.length()) {
             cells = copy(cells.length() * 2, any -> true);
         }
@@ -55,7 +55,7 @@ public final class CellTable {
     }
 
     /** Control side only. Closes and removes matching cells; returns their number. */
-    int sweep(Predicate<Cell> idle) {
+    int sweep(Predicate<LimitCell> idle) {
         int[] closed = {0};
         forEach(cell -> closed[0] += idle.test(cell) ? 1 : 0);
         if (closed[0] == 0) {
@@ -65,10 +65,10 @@ public final class CellTable {
         while (length < 4 * (size - closed[0])) {
             length *= 2;
         }
-        AtomicReferenceArray<@Nullable Cell> before = cells;
+        AtomicReferenceArray<@Nullable LimitCell> before = cells;
         cells = copy(length, cell -> !idle.test(cell));
         for (int i = 0; i < before.length(); i++) {
-            Cell cell = before.get(i);
+            LimitCell cell = before.get(i);
             if (cell != null && idle.test(cell)) {
                 cell.close();
             }
@@ -81,18 +81,18 @@ public final class CellTable {
         return size;
     }
 
-    private void forEach(Consumer<Cell> action) {
-        AtomicReferenceArray<@Nullable Cell> now = cells;
+    private void forEach(Consumer<LimitCell> action) {
+        AtomicReferenceArray<@Nullable LimitCell> now = cells;
         for (int i = 0; i < now.length(); i++) {
-            Cell cell = now.get(i);
+            LimitCell cell = now.get(i);
             if (cell != null) {
                 action.accept(cell);
             }
         }
     }
 
-    private AtomicReferenceArray<@Nullable Cell> copy(int length, Predicate<Cell> kept) {
-        AtomicReferenceArray<@Nullable Cell> copy = new AtomicReferenceArray<>(length);
+    private AtomicReferenceArray<@Nullable LimitCell> copy(int length, Predicate<LimitCell> kept) {
+        AtomicReferenceArray<@Nullable LimitCell> copy = new AtomicReferenceArray<>(length);
         forEach(cell -> {
             if (kept.test(cell)) {
                 put(copy, cell);
@@ -101,7 +101,7 @@ public final class CellTable {
         return copy;
     }
 
-    private static void put(AtomicReferenceArray<@Nullable Cell> into, Cell cell) {
+    private static void put(AtomicReferenceArray<@Nullable LimitCell> into, LimitCell cell) {
         int mask = into.length() - 1;
         int i = (int) cell.key.hash() & mask;
         while (into.get(i) != null) {

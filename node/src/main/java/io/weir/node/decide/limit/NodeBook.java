@@ -1,13 +1,13 @@
 package io.weir.node.decide.limit;
 
-import io.weir.node.decide.limit.Cell.Lease;
-import io.weir.node.decide.limit.Cell.LeaseDemand;
 import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Held;
 import io.weir.node.decide.limit.LeaseMessage.Ping;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
 import io.weir.node.decide.limit.LeaseMessage.Return;
+import io.weir.node.decide.limit.LimitCell.Lease;
+import io.weir.node.decide.limit.LimitCell.LeaseDemand;
 import io.weir.node.decide.limit.Owners.MembershipState;
 import io.weir.node.decide.limit.Owners.OwnerWatch;
 import io.weir.node.decide.limit.Owners.OwnerWatch.LastPing;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's side of all limits: its leases and when to request more. {@link Owners} tracks whether shares are active.
- * Only the control side may call it, except {@link #table}, {@link CellTable#find} and {@link Cell#admit}, which any
+ * Only the control side may call it, except {@link #table}, {@link CellTable#find} and {@link LimitCell#admit}, which any
  * loop may call.
  */
 public final class NodeBook {
@@ -49,14 +49,14 @@ public final class NodeBook {
     private final Runnable wakeUp;
     private final Owners owners;
     private final ConcurrentHashMap<Limit, CellTable> tables = new ConcurrentHashMap<>();
-    private final ConcurrentLinkedQueue<Cell> calls = new ConcurrentLinkedQueue<>();
-    private final Set<Cell> asking = new LinkedHashSet<>();
+    private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
+    private final Set<LimitCell> asking = new LinkedHashSet<>();
     private final Queue<Installed> installed = new ArrayDeque<>();
     private final NodeCounts counts = new NodeCounts();
     private List<LeaseMessage> outbox = new ArrayList<>();
     private int cells;
 
-    private record Installed(Cell cell, Lease lease) {}
+    private record Installed(LimitCell cell, Lease lease) {}
 
     /** @param poke called by any thread when {@link #process} has something to do */
     public NodeBook(String self, LimitTimes times, Runnable poke) {
@@ -72,8 +72,8 @@ public final class NodeBook {
     }
 
     /** Gets or creates a key's cell; null if at capacity. Takes ownership of {@code bytes}. */
-    public @Nullable Cell cell(CellTable table, byte[] bytes, long nowNanos) {
-        Cell known = table.find(bytes, 0, bytes.length);
+    public @Nullable LimitCell cell(CellTable table, byte[] bytes, long nowNanos) {
+        LimitCell known = table.find(bytes, 0, bytes.length);
         if (known != null || cells >= MAX_CELLS) {
             return known;
         }
@@ -82,19 +82,19 @@ public final class NodeBook {
     }
 
     /** Adds waiting requests to the cell. */
-    public void await(Cell cell, long count) {
+    public void await(LimitCell cell, long count) {
         cell.demand.waiting += count;
         calls.add(cell);
     }
 
     /** Removes waiting requests that have been decided. */
-    public void decided(Cell cell, long count) {
+    public void decided(LimitCell cell, long count) {
         cell.demand.waiting -= count;
     }
 
     /** Processes signals from loops, waiting requests and replaced leases. Returns the messages for owners. */
     public List<LeaseMessage> process(long nowNanos) {
-        for (Cell cell = calls.poll(); cell != null; cell = calls.poll()) {
+        for (LimitCell cell = calls.poll(); cell != null; cell = calls.poll()) {
             process(cell, nowNanos);
         }
         List<LeaseMessage> out = outbox;
@@ -102,7 +102,7 @@ public final class NodeBook {
         return out;
     }
 
-    private void process(Cell cell, long nowNanos) {
+    private void process(LimitCell cell, long nowNanos) {
         LeaseDemand demand = cell.demand;
         Lease lease = cell.lease;
         boolean live = lease != null && lease.isLive(nowNanos);
@@ -126,14 +126,14 @@ public final class NodeBook {
         }
     }
 
-    private boolean isWorthAsking(Cell cell, long nowNanos) {
+    private boolean isWorthAsking(LimitCell cell, long nowNanos) {
         return nowNanos - cell.denyUntilNanos >= 0
                 && nowNanos - cell.demand.askAfterNanos >= 0
                 && !OwnerWatch.isLost(cell.owner.heard, times, nowNanos);
     }
 
     /** The lease size to request: the waiting count for a cold key, otherwise the expected demand. */
-    private long wanted(Cell cell, long left, long nowNanos) {
+    private long wanted(LimitCell cell, long left, long nowNanos) {
         LeaseDemand demand = cell.demand;
         boolean lately = demand.everAsked && nowNanos - demand.askedNanos < times.lease();
         long expected = demand.expected(nowNanos);
@@ -148,7 +148,7 @@ public final class NodeBook {
         return ahead < MIN_AHEAD ? 0 : ahead;
     }
 
-    private void ask(Cell cell, long wanted, long leaseId, long left, long nowNanos) {
+    private void ask(LimitCell cell, long wanted, long leaseId, long left, long nowNanos) {
         LeaseDemand demand = cell.demand;
         if (left == 0 && leaseId != 0) {
             demand.returnedLease = leaseId;
@@ -166,7 +166,7 @@ public final class NodeBook {
                 cell.key, membership.self, wanted, Math.max(1, demand.waiting), leaseId, left, demand.firstAskedNanos));
     }
 
-    private void sendReturn(Cell cell, Lease lease, long rest) {
+    private void sendReturn(LimitCell cell, Lease lease, long rest) {
         if (cell.demand.returnedLease != lease.id) {
             cell.demand.returnedLease = lease.id;
             cell.demand.returnedTokens = rest;
@@ -175,10 +175,10 @@ public final class NodeBook {
     }
 
     /** Handles a grant. Returns the cell if it exists and the grant was new. */
-    public @Nullable Cell granted(Grant grant, long nowNanos) {
+    public @Nullable LimitCell granted(Grant grant, long nowNanos) {
         CellTable table = tables.get(grant.key().limit());
         byte[] bytes = grant.key().bytes();
-        Cell cell = table == null ? null : table.find(bytes, 0, bytes.length);
+        LimitCell cell = table == null ? null : table.find(bytes, 0, bytes.length);
         LastPing heard = cell == null ? null : cell.owner.heard;
         boolean outdated = heard != null && grant.incarnation() < heard.incarnation();
         if (cell != null && !outdated && grant.isRecall()) {
@@ -196,7 +196,7 @@ public final class NodeBook {
     }
 
     /** Handles a recall. A lease whose grant has not arrived yet is returned in full. */
-    private void recalled(Cell cell, long leaseId) {
+    private void recalled(LimitCell cell, long leaseId) {
         LeaseDemand demand = cell.demand;
         Lease lease = cell.lease;
         long rest;
@@ -217,7 +217,7 @@ public final class NodeBook {
         outbox.add(new Return(cell.key, membership.self, leaseId, rest));
     }
 
-    private boolean remember(Cell cell, Grant grant, long nowNanos) {
+    private boolean remember(LimitCell cell, Grant grant, long nowNanos) {
         LeaseDemand demand = cell.demand;
         if (grant.askSent() - demand.repliedNanos <= 0) {
             return false;
@@ -238,7 +238,7 @@ public final class NodeBook {
     }
 
     /** Increasing ids reveal duplicated and reordered grants. */
-    private boolean install(Cell cell, Grant grant, long nowNanos) {
+    private boolean install(LimitCell cell, Grant grant, long nowNanos) {
         if (grant.tokens() == 0 || grant.leaseId() <= cell.demand.lastLease) {
             return false;
         }
@@ -256,7 +256,7 @@ public final class NodeBook {
     }
 
     /** Ends the lease and returns its remainder. */
-    private long end(Cell cell, Lease lease, long nowNanos) {
+    private long end(LimitCell cell, Lease lease, long nowNanos) {
         long rest = lease.drain();
         if (lease.id == cell.demand.lastLease) {
             cell.demand.ended(rest);
@@ -272,7 +272,7 @@ public final class NodeBook {
         while (!installed.isEmpty() && !keeps(installed.peek(), nowNanos)) {
             installed.remove();
         }
-        for (Cell cell : asking) {
+        for (LimitCell cell : asking) {
             if (nowNanos - cell.demand.askedNanos >= times.askAgain()) {
                 calls.add(cell);
             }
@@ -298,7 +298,7 @@ public final class NodeBook {
     }
 
     /** Cells are not evicted while the owner is missing, because they track share usage. */
-    private boolean isIdle(Cell cell, long nowNanos) {
+    private boolean isIdle(LimitCell cell, long nowNanos) {
         LeaseDemand demand = cell.demand;
         Lease lease = cell.lease;
         return demand.waiting == 0
@@ -381,7 +381,7 @@ public final class NodeBook {
         return times;
     }
 
-    void call(Cell cell) {
+    void call(LimitCell cell) {
         calls.add(cell);
         wakeUp.run();
     }

@@ -30,8 +30,8 @@ final class Fixture {
         return new NodeBook(name, TIMES, () -> {});
     }
 
-    static Cell cell(NodeBook node, BucketKey key, long now) {
-        Cell cell = node.cell(node.table(key.limit()), key.bytes(), now);
+    static LimitCell cell(NodeBook node, BucketKey key, long now) {
+        LimitCell cell = node.cell(node.table(key.limit()), key.bytes(), now);
         if (cell == null) {
             throw new AssertionError("the table is full");
         }
@@ -63,7 +63,7 @@ final class Fixture {
     }
 
     /** Asks the owner for {@code count} waiting requests; how many of them are admitted then. */
-    static long request(NodeBook node, OwnerBook owner, Cell cell, long count, long now) {
+    static long request(NodeBook node, OwnerBook owner, LimitCell cell, long count, long now) {
         node.await(cell, count);
         exchange(node, owner, now);
         node.decided(cell, count);
@@ -71,7 +71,7 @@ final class Fixture {
     }
 
     /** How many of {@code count} requests the cell admits by itself. */
-    static long admit(Cell cell, long count, long now) {
+    static long admit(LimitCell cell, long count, long now) {
         long admitted = 0;
         for (long i = 0; i < count; i++) {
             admitted += cell.admit(now) >= 0 ? 1 : 0;

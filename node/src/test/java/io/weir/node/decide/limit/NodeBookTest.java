@@ -25,8 +25,8 @@ class NodeBookTest {
 
     @Test
     void aNewKeyAsksForExactlyWhatIsWaiting() {
-        Cell cell = Fixture.cell(a, KEY, 0);
-        assertThat(cell.admit(0)).isEqualTo(Cell.WAIT);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
+        assertThat(cell.admit(0)).isEqualTo(LimitCell.WAIT);
         a.await(cell, 3);
         assertThat(a.process(0)).singleElement().isInstanceOfSatisfying(Ask.class, ask -> assertThat(ask.wanted())
                 .isEqualTo(3));
@@ -34,18 +34,18 @@ class NodeBookTest {
 
     @Test
     void anAdmissionTakesATokenAndAnEndedLeaseHasNone() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         assertThat(Fixture.request(a, owner, cell, 2, ms(1))).isEqualTo(2);
         a.await(cell, 5);
         exchange(a, owner, ms(2));
         assertThat(cell.admit(ms(501))).isNotNegative();
-        assertThat(cell.admit(ms(502))).as("500 ms after the ask").isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(502))).as("500 ms after the ask").isEqualTo(LimitCell.WAIT);
     }
 
     private long pinged;
 
     /** What requests say is left, with the milliseconds at which they come. */
-    private List<Long> left(Cell cell, OwnerBook of, long... millis) {
+    private List<Long> left(LimitCell cell, OwnerBook of, long... millis) {
         List<Long> left = new ArrayList<>();
         for (long at : millis) {
             for (; pinged <= at; pinged += 100) {
@@ -54,7 +54,7 @@ class NodeBookTest {
                 exchange(a, of, ms(pinged));
             }
             long admission = cell.admit(ms(at));
-            if (admission == Cell.WAIT) {
+            if (admission == LimitCell.WAIT) {
                 a.await(cell, 1);
                 exchange(a, of, ms(at));
                 a.decided(cell, 1);
@@ -68,7 +68,7 @@ class NodeBookTest {
 
     @Test
     void anAdmissionTellsWhatTheBucketHasNotTheLease() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         assertThat(left(cell, owner, 1_500, 3_000, 4_500)).as("now and then").containsExactly(29L, 29L, 29L);
         assertThat(left(cell, owner, 6_000, 6_001, 6_002, 6_003, 6_004, 6_005))
                 .as("at once")
@@ -79,15 +79,15 @@ class NodeBookTest {
     void aSlowBucketCountsDown() {
         BucketKey slow = BucketKey.of(Fixture.limit(10 / 60.0, 3), "k");
         OwnerBook slowly = Fixture.owner(slow, 0, a, b, c);
-        Cell cell = Fixture.cell(a, slow, 0);
+        LimitCell cell = Fixture.cell(a, slow, 0);
         long minute = 60_000;
         assertThat(left(cell, slowly, minute, minute + 900, minute + 1_800)).containsExactly(2L, 1L, 0L);
-        assertThat(left(cell, slowly, minute + 2_700)).allMatch(left -> left < Cell.WAIT, "denied");
+        assertThat(left(cell, slowly, minute + 2_700)).allMatch(left -> left < LimitCell.WAIT, "denied");
     }
 
     @Test
     void aQuarterLeftMakesTheNodeAskAheadAndTellWhatIsLeft() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 16);
         exchange(a, owner, ms(1));
         a.decided(cell, 16);
@@ -102,7 +102,7 @@ class NodeBookTest {
 
     @Test
     void whatTheOldLeaseHadLeftGoesBackWhenTheNewOneComes() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 6);
         exchange(a, owner, ms(1));
         a.decided(cell, 6);
@@ -115,7 +115,7 @@ class NodeBookTest {
 
     @Test
     void aKeyWithFewRequestsHoldsNothingAheadOfNeed() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         for (long at = 1; at <= 3; at++) {
             assertThat(Fixture.request(a, owner, cell, 1, ms(at))).isEqualTo(1);
             exchange(a, owner, ms(at));
@@ -125,7 +125,7 @@ class NodeBookTest {
 
     @Test
     void aRecalledLeaseIsReturnedAndOneThatHasNotArrivedIsVoid() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
         Ask ask = (Ask) a.process(ms(1)).get(0);
         Grant first = owner.ask(ask, ms(1)).orElseThrow();
@@ -133,18 +133,18 @@ class NodeBookTest {
         admit(cell, 1, ms(2));
         a.granted(Grant.recall(KEY, 1, first.leaseId(), first.askSent()), ms(3));
         assertThat(a.process(ms(3))).contains(new Return(KEY, "a", first.leaseId(), 2));
-        assertThat(cell.admit(ms(3))).isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(3))).isEqualTo(LimitCell.WAIT);
 
         Grant second = new Grant(KEY, 1, first.leaseId() + 1, 5, ms(500), 0, ms(3), 0);
         a.granted(Grant.recall(KEY, 1, second.leaseId(), second.askSent()), ms(4));
         assertThat(a.process(ms(4))).contains(new Return(KEY, "a", second.leaseId(), Long.MAX_VALUE));
         a.granted(second, ms(5));
-        assertThat(cell.admit(ms(5))).isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(5))).isEqualTo(LimitCell.WAIT);
     }
 
     @Test
     void whatNobodyNeedsIsReturnedBeforeTheLeaseEnds() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 4);
         exchange(a, owner, ms(1));
         a.decided(cell, 4);
@@ -153,43 +153,43 @@ class NodeBookTest {
         exchange(a, owner, ms(402));
         assertThat(owner.view(KEY, ms(403)).leased()).isZero();
         assertThat(owner.view(KEY, ms(403)).tokens()).isBetween(29.0, 30.0);
-        assertThat(cell.admit(ms(403))).isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(403))).isEqualTo(LimitCell.WAIT);
     }
 
     @Test
     void whenNothingIsThereTheNodeDeniesByItselfUntilTheOwnerHasATokenAgain() {
         ping(owner, ms(300), a, b, c);
         ping(owner, ms(600), a, b, c);
-        Cell cell = Fixture.cell(a, KEY, ms(600));
+        LimitCell cell = Fixture.cell(a, KEY, ms(600));
         assertThat(Fixture.request(a, owner, cell, 40, ms(601))).isEqualTo(30);
         Fixture.request(a, owner, cell, 1, ms(602));
         long denial = cell.admit(ms(603));
-        assertThat(denial).isLessThan(Cell.WAIT);
-        assertThat(Cell.resetNanos(denial)).isBetween(0L, ms(20));
-        assertThat(cell.admit(ms(640))).isEqualTo(Cell.WAIT);
+        assertThat(denial).isLessThan(LimitCell.WAIT);
+        assertThat(LimitCell.resetNanos(denial)).isBetween(0L, ms(20));
+        assertThat(cell.admit(ms(640))).isEqualTo(LimitCell.WAIT);
     }
 
     /** What has gathered while the partition was placed comes at once, and is more than a bucket. */
     @Test
     void theFirstOwnerLetsRequestsWaitInsteadOfDenyingThemAtFirst() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         assertThat(Fixture.request(a, owner, cell, 40, ms(1))).isEqualTo(30);
         Fixture.request(a, owner, cell, 10, ms(2));
-        assertThat(cell.admit(ms(3))).isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(3))).isEqualTo(LimitCell.WAIT);
     }
 
     @Test
     void anEndlessPauseIsADenial() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 1);
         Ask ask = (Ask) a.process(ms(1)).get(0);
         a.granted(new Grant(KEY, 1, 0, 0, 0, Long.MAX_VALUE, ask.askSent(), 0), ms(1));
-        assertThat(cell.admit(ms(1))).isLessThan(Cell.WAIT);
+        assertThat(cell.admit(ms(1))).isLessThan(LimitCell.WAIT);
     }
 
     @Test
     void aDoubledGrantIsInstalledOnce() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
         Ask ask = (Ask) a.process(ms(1)).get(0);
         Grant grant = owner.ask(ask, ms(1)).orElseThrow();
@@ -200,14 +200,14 @@ class NodeBookTest {
 
     @Test
     void aGrantOfAnOlderIncarnationIsIgnoredOnceTheNodeHasReportedToANewOne() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         a.await(cell, 3);
         Ask ask = (Ask) a.process(ms(1)).get(0);
         Grant late = owner.ask(ask, ms(1)).orElseThrow();
         OwnerBook next = OwnerBook.recover(KEY.partition(), 2, "b", Fixture.ABC, Fixture.TIMES, ms(2));
         ping(next, ms(2), a, b, c);
         assertThat(a.granted(late, ms(3))).isNull();
-        assertThat(cell.admit(ms(3))).isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(3))).isEqualTo(LimitCell.WAIT);
         assertThat(a.ping(owner.ping("a", ms(3)), ms(3)))
                 .as("an outdated owner gets no answer")
                 .isEmpty();
@@ -215,12 +215,12 @@ class NodeBookTest {
 
     @Test
     void aShareWakesAfterT2EmptyGainsItsPartAndEndsAfterT3() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         ping(owner, ms(100), a, b, c);
-        assertThat(cell.admit(ms(899))).isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(899))).isEqualTo(LimitCell.WAIT);
         assertThat(cell.admit(ms(900)))
                 .as("empty at first, and nobody has used it")
-                .isEqualTo(Cell.WAIT);
+                .isEqualTo(LimitCell.WAIT);
         assertThat(admit(cell, 10, ms(920))).as("20 ms at 100/s").isEqualTo(2);
         assertThat(admit(cell, 50, ms(3000))).as("a third of the burst").isEqualTo(10);
         assertThat(admit(cell, 50, ms(3999))).isEqualTo(10);
@@ -231,7 +231,7 @@ class NodeBookTest {
 
     @Test
     void aNodeThatAMajorityKnowsGoesOnWithItsShare() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         ping(owner, ms(100), a, b, c);
         a.confirmed(ms(5_000));
         assertThat(admit(cell, 50, ms(5_400))).isEqualTo(10);
@@ -244,11 +244,11 @@ class NodeBookTest {
 
     @Test
     void aPingPutsTheShareToSleep() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         ping(owner, ms(100), a, b, c);
         assertThat(admit(cell, 50, ms(1_000))).isEqualTo(10);
         ping(owner, ms(1_001), a);
-        assertThat(cell.admit(ms(1_001))).isEqualTo(Cell.WAIT);
+        assertThat(cell.admit(ms(1_001))).isEqualTo(LimitCell.WAIT);
         assertThat(owner.silent(ms(1_001))).containsExactlyInAnyOrder("b", "c");
     }
 
@@ -258,7 +258,7 @@ class NodeBookTest {
         OwnerBook of = Fixture.owner(small, 0, a, b, c);
         long withShare = 0;
         for (NodeBook node : List.of(a, b, c)) {
-            Cell cell = Fixture.cell(node, small, 0);
+            LimitCell cell = Fixture.cell(node, small, 0);
             ping(of, ms(100), node);
             withShare += admit(cell, 5, ms(2_000));
         }
@@ -268,7 +268,7 @@ class NodeBookTest {
     /** A new owner takes for granted that every member gives itself a share of the cluster that all have seen. */
     @Test
     void aShareShrinksAsSoonAsItsNodeSeesAnotherMember() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         ping(owner, ms(100), a, b, c);
         a.members(List.of("a", "b", "c", "d"));
         assertThat(admit(cell, 50, ms(3000))).as("a quarter of the burst").isEqualTo(7);
@@ -278,9 +278,9 @@ class NodeBookTest {
     void denyAndAdmitDoWithoutShares() {
         BucketKey deny = BucketKey.of(new Limit("d", 10, 10, WhenOwnerLost.DENY), "k");
         BucketKey admit = BucketKey.of(new Limit("m", 10, 10, WhenOwnerLost.ADMIT), "k");
-        Cell denying = Fixture.cell(a, deny, 0);
-        Cell admitting = Fixture.cell(a, admit, 0);
-        for (Cell cell : List.of(denying, admitting)) {
+        LimitCell denying = Fixture.cell(a, deny, 0);
+        LimitCell admitting = Fixture.cell(a, admit, 0);
+        for (LimitCell cell : List.of(denying, admitting)) {
             OwnerBook of = OwnerBook.first(cell.key().partition(), 1, "a", Fixture.ABC, Fixture.TIMES, 0);
             ping(of, 0, a, b, c);
         }
@@ -290,7 +290,7 @@ class NodeBookTest {
 
     @Test
     void keysThatNobodyUsesAreForgottenButNotWhileTheOwnerIsMissing() {
-        Cell cell = Fixture.cell(a, KEY, 0);
+        LimitCell cell = Fixture.cell(a, KEY, 0);
         Fixture.request(a, owner, cell, 1, ms(1));
         ping(owner, ms(2), a);
         a.forgetIdle(ms(3_500));

@@ -38,7 +38,7 @@ class OwnerBookTest {
         long at = 0;
         for (NodeBook node : List.of(a, b, c, a, b, c)) {
             at += 50;
-            Cell cell = Fixture.cell(node, slow, ms(at));
+            LimitCell cell = Fixture.cell(node, slow, ms(at));
             admitted.add(Fixture.request(node, owner, cell, 1, ms(at)));
             Fixture.exchange(node, owner, ms(at));
         }
@@ -87,7 +87,7 @@ class OwnerBookTest {
     @Test
     void anAskThatIsRepeatedIsGrantedOnce() {
         BucketKey slow = BucketKey.of(Fixture.limit(0.5, 5), "k");
-        Cell cell = Fixture.cell(b, slow, 0);
+        LimitCell cell = Fixture.cell(b, slow, 0);
         b.await(cell, 1);
         List<LeaseMessage> asks = new ArrayList<>(b.process(ms(1)));
         b.tick(ms(101));
@@ -145,7 +145,7 @@ class OwnerBookTest {
     @Test
     void anOwnerAfterACrashBeginsEmptyOnceAllHaveReported() {
         OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
-        Cell cell = Fixture.cell(b, KEY, 0);
+        LimitCell cell = Fixture.cell(b, KEY, 0);
         assertThat(Fixture.request(b, before, cell, 10, ms(1))).isEqualTo(10);
         Fixture.request(b, before, cell, 10, ms(2));
 

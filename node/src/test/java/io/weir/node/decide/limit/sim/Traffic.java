@@ -1,7 +1,7 @@
 package io.weir.node.decide.limit.sim;
 
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Cell;
+import io.weir.node.decide.limit.LimitCell;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -94,10 +94,10 @@ final class Traffic {
 
     void request(long count) {
         long now = node.now();
-        Cell cell = cell(now);
+        LimitCell cell = cell(now);
         for (long i = 0; i < count; i++) {
-            long answer = waiting.isEmpty() ? cell.admit(now) : Cell.WAIT;
-            if (answer == Cell.WAIT) {
+            long answer = waiting.isEmpty() ? cell.admit(now) : LimitCell.WAIT;
+            if (answer == LimitCell.WAIT) {
                 long rest = count - i;
                 node.book().await(cell, rest);
                 for (long j = 0; j < rest; j++) {
@@ -115,8 +115,8 @@ final class Traffic {
         }
     }
 
-    private Cell cell(long now) {
-        Cell cell = node.book().cell(node.book().table(key.limit()), key.bytes(), now);
+    private LimitCell cell(long now) {
+        LimitCell cell = node.book().cell(node.book().table(key.limit()), key.bytes(), now);
         if (cell == null) {
             throw new AssertionError("the table is full");
         }
@@ -133,10 +133,10 @@ final class Traffic {
             return;
         }
         long now = node.now();
-        @Nullable Cell cell = node.book().table(key.limit()).find(key.bytes(), 0, key.bytes().length);
+        @Nullable LimitCell cell = node.book().table(key.limit()).find(key.bytes(), 0, key.bytes().length);
         while (cell != null && !waiting.isEmpty()) {
             long answer = cell.admit(now);
-            if (answer == Cell.WAIT && now - waiting.element() < Cell.MAX_WAIT_NANOS) {
+            if (answer == LimitCell.WAIT && now - waiting.element() < LimitCell.MAX_WAIT_NANOS) {
                 node.book().await(cell, 0);
                 return;
             }

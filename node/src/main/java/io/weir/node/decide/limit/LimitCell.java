@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A lease is installed by a volatile write of a new object. The old one is then emptied by get-and-set, so a token
  * is either taken by a loop or returned, never both.
  */
-public final class Cell {
+public final class LimitCell {
     /** No token is held and no denial is cached: wait for the owner. */
     public static final long WAIT = -1;
 
@@ -36,8 +36,8 @@ public final class Cell {
     static {
         try {
             MethodHandles.Lookup lookup = MethodHandles.lookup();
-            SHARE_EMPTY = lookup.findVarHandle(Cell.class, "shareEmptyNanos", long.class);
-            DENIED = lookup.findVarHandle(Cell.class, "denied", long.class);
+            SHARE_EMPTY = lookup.findVarHandle(LimitCell.class, "shareEmptyNanos", long.class);
+            DENIED = lookup.findVarHandle(LimitCell.class, "denied", long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -61,7 +61,7 @@ public final class Cell {
     /** Only the control side touches this. */
     final LeaseDemand demand;
 
-    Cell(BucketKey key, OwnerWatch owner, NodeBook book, long nowNanos) {
+    LimitCell(BucketKey key, OwnerWatch owner, NodeBook book, long nowNanos) {
         this.key = key;
         this.owner = owner;
         this.book = book;
