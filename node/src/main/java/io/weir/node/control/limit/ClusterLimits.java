@@ -5,9 +5,9 @@ import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.CellTable;
 import io.weir.node.decide.limit.Limit;
 import io.weir.node.decide.limit.LimitCell;
+import io.weir.node.decide.limit.LimitCellTable;
 import io.weir.node.decide.limit.LimitTimes;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.node.decide.limit.Pulse;
@@ -249,11 +249,11 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     /** One limit on this node. Admission is a lookup and a compare-and-set; only {@link #await} involves the limit agent. */
     static final class ClusterLimiter implements Limiter {
-        private final CellTable table;
+        private final LimitCellTable table;
         private final LeaseWaitQueue room;
         private final Runnable wakeAgent;
 
-        ClusterLimiter(CellTable table, LeaseWaitQueue room, Runnable callDesk) {
+        ClusterLimiter(LimitCellTable table, LeaseWaitQueue room, Runnable callDesk) {
             this.table = table;
             this.room = room;
             this.wakeAgent = callDesk;

@@ -2,8 +2,8 @@ package io.weir.node.control.limit;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.control.limit.ClusterLimits.ClusterLimiter;
-import io.weir.node.decide.limit.CellTable;
 import io.weir.node.decide.limit.LimitCell;
+import io.weir.node.decide.limit.LimitCellTable;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitAnswer;
@@ -31,7 +31,7 @@ final class LeaseWaitQueue {
     private final Map<LimitCell, ArrayDeque<Waiting>> waiting = new HashMap<>();
     private final IdentityHashMap<Executor, List<Runnable>> decided = new IdentityHashMap<>();
 
-    private record Newcomer(CellTable table, byte[] key, Waiting waiting) {}
+    private record Newcomer(LimitCellTable table, byte[] key, Waiting waiting) {}
 
     private record Waiting(Executor loop, Waiter waiter, long sinceNanos) {}
 
@@ -40,7 +40,7 @@ final class LeaseWaitQueue {
     }
 
     /** Takes ownership of {@code key}. */
-    void enter(CellTable table, byte[] key, Executor loop, Waiter waiter, long nowNanos) {
+    void enter(LimitCellTable table, byte[] key, Executor loop, Waiter waiter, long nowNanos) {
         newcomers.add(new Newcomer(table, key, new Waiting(loop, waiter, nowNanos)));
     }
 

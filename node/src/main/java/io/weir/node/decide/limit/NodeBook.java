@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's side of all limits: its leases and when to request more. {@link Owners} tracks whether shares are active.
- * Only the control side may call it, except {@link #table}, {@link CellTable#find} and {@link LimitCell#admit}, which any
+ * Only the control side may call it, except {@link #table}, {@link LimitCellTable#find} and {@link LimitCell#admit}, which any
  * loop may call.
  */
 public final class NodeBook {
@@ -48,7 +48,7 @@ public final class NodeBook {
     private final LimitTimes times;
     private final Runnable wakeUp;
     private final Owners owners;
-    private final ConcurrentHashMap<Limit, CellTable> tables = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Limit, LimitCellTable> tables = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
     private final Set<LimitCell> asking = new LinkedHashSet<>();
     private final Queue<Installed> installed = new ArrayDeque<>();
@@ -67,12 +67,12 @@ public final class NodeBook {
     }
 
     /** The cells of a limit. Any thread. */
-    public CellTable table(Limit limit) {
-        return tables.computeIfAbsent(limit, unknown -> new CellTable(unknown, this));
+    public LimitCellTable table(Limit limit) {
+        return tables.computeIfAbsent(limit, unknown -> new LimitCellTable(unknown, this));
     }
 
     /** Gets or creates a key's cell; null if at capacity. Takes ownership of {@code bytes}. */
-    public @Nullable LimitCell cell(CellTable table, byte[] bytes, long nowNanos) {
+    public @Nullable LimitCell cell(LimitCellTable table, byte[] bytes, long nowNanos) {
         LimitCell known = table.find(bytes, 0, bytes.length);
         if (known != null || cells >= MAX_CELLS) {
             return known;
@@ -176,7 +176,7 @@ public final class NodeBook {
 
     /** Handles a grant. Returns the cell if it exists and the grant was new. */
     public @Nullable LimitCell granted(Grant grant, long nowNanos) {
-        CellTable table = tables.get(grant.key().limit());
+        LimitCellTable table = tables.get(grant.key().limit());
         byte[] bytes = grant.key().bytes();
         LimitCell cell = table == null ? null : table.find(bytes, 0, bytes.length);
         LastPing heard = cell == null ? null : cell.owner.heard;
@@ -292,7 +292,7 @@ public final class NodeBook {
 
     /** Evicts idle cells. Call about once a second. */
     public void forgetIdle(long nowNanos) {
-        for (CellTable table : tables.values()) {
+        for (LimitCellTable table : tables.values()) {
             cells -= table.sweep(cell -> isIdle(cell, nowNanos));
         }
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * allocation; only the control side adds and sweeps. A loop treats an entry that is not yet visible as a miss and
  * waits.
  */
-public final class CellTable {
+public final class LimitCellTable {
     private static final int MIN_SIZE = 64;
 
     private final NodeBook book;
@@ -19,7 +19,7 @@ public final class CellTable {
     private volatile AtomicReferenceArray<@Nullable LimitCell> cells = new AtomicReferenceArray<>(MIN_SIZE);
     private int size;
 
-    CellTable(Limit limit, NodeBook book) {
+    LimitCellTable(Limit limit, NodeBook book) {
         this.limit = limit;
         this.book = book;
         this.seed = BucketKey.seed(limit);
