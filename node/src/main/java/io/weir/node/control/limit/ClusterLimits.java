@@ -5,9 +5,9 @@ import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Limit;
 import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.LimitCellTable;
+import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.LimitTimes;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.node.decide.limit.Pulse;
@@ -170,12 +170,12 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
 
     @Override
     public Limiter of(Policy.RateLimit policy) {
-        return new ClusterLimiter(book.table(Limit.of(policy)), room, this::wakeAgent);
+        return new ClusterLimiter(book.table(LimitSpec.of(policy)), room, this::wakeAgent);
     }
 
     @Override
     public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
-        Limit limit = Limit.of(policy);
+        LimitSpec limit = LimitSpec.of(policy);
         CompletionStage<LimitMessage.Bucket> answer = AskPattern.ask(
                 region,
                 (ActorRef<LimitMessage.Bucket> replyTo) -> new LimitEnvelope(
@@ -187,7 +187,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
                 view(limit, keyText, failure == null ? bucket : new LimitMessage.Bucket(0, 0, "", List.of())));
     }
 
-    private static LimitView view(Limit limit, String keyText, LimitMessage.Bucket bucket) {
+    private static LimitView view(LimitSpec limit, String keyText, LimitMessage.Bucket bucket) {
         return new LimitView(
                 limit.name(),
                 keyText,
@@ -285,7 +285,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         }
 
         /** Time to refill a bucket that has at least {@code left} tokens. */
-        static long fillNanos(Limit limit, long left) {
+        static long fillNanos(LimitSpec limit, long left) {
             return (long) ((limit.burst() - left) * 1e9 / limit.ratePerSecond());
         }
     }

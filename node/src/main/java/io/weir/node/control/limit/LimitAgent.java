@@ -3,7 +3,7 @@ package io.weir.node.control.limit;
 import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
@@ -105,7 +105,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
 
     private void granted(LimitDeskMessage.Grants grants) {
         long now = System.nanoTime();
-        List<Limit> limits = LimitWire.limits(grants.terms());
+        List<LimitSpec> limits = LimitWire.limits(grants.terms());
         for (LimitDeskMessage.Grant grant : grants.grants()) {
             var cell = book.granted(
                     new LeaseMessage.Grant(

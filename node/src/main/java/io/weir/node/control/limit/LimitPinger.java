@@ -5,7 +5,7 @@ import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.NodeBook;
 import io.weir.node.decide.limit.Pulse;
 import io.weir.protocol.cluster.LimitDeskMessage;
@@ -246,7 +246,7 @@ final class LimitPinger {
                                 pongs.member(),
                                 pongs.retired()),
                         now);
-        List<Limit> limits = LimitWire.limits(pongs.terms());
+        List<LimitSpec> limits = LimitWire.limits(pongs.terms());
         pongs.reports().forEach(report -> tellOwner(pongs, report, limits));
         long age = node.heartbeats().confirmedAge(now);
         if (age < node.times().confirmed()) {
@@ -254,7 +254,7 @@ final class LimitPinger {
         }
     }
 
-    private void tellOwner(Pongs pongs, Report report, List<Limit> limits) {
+    private void tellOwner(Pongs pongs, Report report, List<LimitSpec> limits) {
         Owned owned = node.owned().get(report.partition());
         if (owned == null || owned.incarnation != report.incarnation()) {
             return;

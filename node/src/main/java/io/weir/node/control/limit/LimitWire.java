@@ -3,7 +3,7 @@ package io.weir.node.control.limit;
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.HandoverState;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitTerms;
 import java.util.ArrayList;
@@ -16,9 +16,9 @@ final class LimitWire {
 
     /** The limits of one message, each once; its items refer to them by index. */
     static final class Terms {
-        private final List<Limit> limits = new ArrayList<>();
+        private final List<LimitSpec> limits = new ArrayList<>();
 
-        int index(Limit limit) {
+        int index(LimitSpec limit) {
             int index = limits.indexOf(limit);
             if (index < 0) {
                 limits.add(limit);
@@ -32,7 +32,7 @@ final class LimitWire {
         }
     }
 
-    static LimitTerms terms(Limit limit) {
+    static LimitTerms terms(LimitSpec limit) {
         return new LimitTerms(
                 limit.name(),
                 limit.ratePerSecond(),
@@ -40,15 +40,15 @@ final class LimitWire {
                 limit.whenOwnerLost().name().toLowerCase(Locale.ROOT));
     }
 
-    static Limit limit(LimitTerms terms) {
-        return new Limit(
+    static LimitSpec limit(LimitTerms terms) {
+        return new LimitSpec(
                 terms.name(),
                 terms.ratePerSecond(),
                 terms.burst(),
                 WhenOwnerLost.valueOf(terms.whenOwnerLost().toUpperCase(Locale.ROOT)));
     }
 
-    static List<Limit> limits(List<LimitTerms> terms) {
+    static List<LimitSpec> limits(List<LimitTerms> terms) {
         return terms.stream().map(LimitWire::limit).toList();
     }
 
@@ -76,7 +76,7 @@ final class LimitWire {
     }
 
     static HandoverState carry(LimitCarry carry) {
-        List<Limit> limits = limits(carry.terms());
+        List<LimitSpec> limits = limits(carry.terms());
         List<HandoverState.Carried> buckets = carry.buckets().stream()
                 .map(bucket -> new HandoverState.Carried(
                         BucketKey.of(limits.get(bucket.terms()), bucket.key()),

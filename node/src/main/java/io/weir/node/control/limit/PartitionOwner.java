@@ -5,7 +5,7 @@ import io.weir.node.control.limit.LimitPartitionCommand.Own;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.LeaseMessage;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.OwnerBook;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitDeskMessage;
@@ -131,7 +131,7 @@ final class PartitionOwner {
     }
 
     private void reply(LimitMessage.Asks asks, long now) {
-        List<Limit> limits = LimitWire.limits(asks.terms());
+        List<LimitSpec> limits = LimitWire.limits(asks.terms());
         for (LimitMessage.Back back : asks.returns()) {
             BucketKey key = BucketKey.of(limits.get(back.terms()), back.key());
             book.returned(new LeaseMessage.Return(key, asks.node(), back.lease(), back.tokens()), now);

@@ -10,26 +10,26 @@ public final class BucketKey {
     /** Part of the wire protocol; must be the same on all nodes. */
     public static final int PARTITIONS = 1024;
 
-    private final Limit limit;
+    private final LimitSpec limit;
     private final byte[] bytes;
     private final long hash;
 
-    private BucketKey(Limit limit, byte[] bytes, long hash) {
+    private BucketKey(LimitSpec limit, byte[] bytes, long hash) {
         this.limit = limit;
         this.bytes = bytes;
         this.hash = hash;
     }
 
-    public static BucketKey of(Limit limit, byte[] bytes) {
+    public static BucketKey of(LimitSpec limit, byte[] bytes) {
         return new BucketKey(limit, bytes, hash(seed(limit), bytes, 0, bytes.length));
     }
 
-    public static BucketKey of(Limit limit, String text) {
+    public static BucketKey of(LimitSpec limit, String text) {
         return of(limit, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** The hash seed for a limit's keys; the same on every node. */
-    static long seed(Limit limit) {
+    static long seed(LimitSpec limit) {
         return Rendezvous.hash(limit.name() + '|' + limit.ratePerSecond() + '|' + limit.burst());
     }
 
@@ -37,7 +37,7 @@ public final class BucketKey {
         return Rendezvous.mix(seed ^ Rendezvous.hash(bytes, start, end));
     }
 
-    public Limit limit() {
+    public LimitSpec limit() {
         return limit;
     }
 

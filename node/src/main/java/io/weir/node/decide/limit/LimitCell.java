@@ -103,7 +103,7 @@ public final class LimitCell {
      * lease leaves. Too high only if other nodes have taken some since.
      */
     private long unleasedTokens(Lease held, long nowNanos) {
-        Limit limit = key.limit();
+        LimitSpec limit = key.limit();
         double gained = (nowNanos - held.askSentNanos) * limit.ratePerSecond() / 1e9;
         return Math.max(0, (long) Math.min((double) (limit.burst() - held.tokens), held.rest + gained));
     }
@@ -133,7 +133,7 @@ public final class LimitCell {
      * share activates, and holds at most what it gains in the whole bucket's fill time.
      */
     private long takeOfShare(@Nullable LastPing heard, long nowNanos) {
-        Limit limit = key.limit();
+        LimitSpec limit = key.limit();
         MembershipState standing = book.membership();
         long wakes = heard == null
                 ? standing.isolatedSince()

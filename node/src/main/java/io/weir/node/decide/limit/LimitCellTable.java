@@ -14,18 +14,18 @@ public final class LimitCellTable {
     private static final int MIN_SIZE = 64;
 
     private final NodeBook book;
-    private final Limit limit;
+    private final LimitSpec limit;
     private final long seed;
     private volatile AtomicReferenceArray<@Nullable LimitCell> cells = new AtomicReferenceArray<>(MIN_SIZE);
     private int size;
 
-    LimitCellTable(Limit limit, NodeBook book) {
+    LimitCellTable(LimitSpec limit, NodeBook book) {
         this.limit = limit;
         this.book = book;
         this.seed = BucketKey.seed(limit);
     }
 
-    public Limit limit() {
+    public LimitSpec limit() {
         return limit;
     }
 

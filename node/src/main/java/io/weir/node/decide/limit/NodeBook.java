@@ -48,7 +48,7 @@ public final class NodeBook {
     private final LimitTimes times;
     private final Runnable wakeUp;
     private final Owners owners;
-    private final ConcurrentHashMap<Limit, LimitCellTable> tables = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<LimitSpec, LimitCellTable> tables = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
     private final Set<LimitCell> asking = new LinkedHashSet<>();
     private final Queue<Installed> installed = new ArrayDeque<>();
@@ -67,7 +67,7 @@ public final class NodeBook {
     }
 
     /** The cells of a limit. Any thread. */
-    public LimitCellTable table(Limit limit) {
+    public LimitCellTable table(LimitSpec limit) {
         return tables.computeIfAbsent(limit, unknown -> new LimitCellTable(unknown, this));
     }
 
@@ -142,7 +142,7 @@ public final class NodeBook {
     }
 
     /** All nodes together prefetch at most a quarter of the bucket, because leased capacity does not refill. */
-    private long ahead(Limit limit, long expected) {
+    private long ahead(LimitSpec limit, long expected) {
         long most = limit.burst() / (4L * Math.max(1, membership.members.size()));
         long ahead = Math.min(expected, most);
         return ahead < MIN_AHEAD ? 0 : ahead;

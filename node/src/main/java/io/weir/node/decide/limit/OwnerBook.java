@@ -292,7 +292,7 @@ public final class OwnerBook {
      * worth at the limit is still excessive.
      */
     private boolean mayBeEmptyByCaution(Ask ask, long nowNanos) {
-        Limit limit = ask.key().limit();
+        LimitSpec limit = ask.key().limit();
         boolean isFirst = incarnation == 1;
         boolean isWorthWaiting = limit.ratePerSecond() * LimitCell.MAX_WAIT_NANOS >= 1e9;
         return nowNanos - grantsSince < (isFirst ? FIRST_WARM_UP_NANOS : WARM_UP_NANOS)

@@ -22,8 +22,8 @@ final class Fixture {
         return millis * 1_000_000;
     }
 
-    static Limit limit(double ratePerSecond, long burst) {
-        return new Limit("test", ratePerSecond, burst, WhenOwnerLost.SHARE);
+    static LimitSpec limit(double ratePerSecond, long burst) {
+        return new LimitSpec("test", ratePerSecond, burst, WhenOwnerLost.SHARE);
     }
 
     static NodeBook node(String name) {

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NodeBookTest {
-    private static final Limit LIMIT = Fixture.limit(300, 30);
+    private static final LimitSpec LIMIT = Fixture.limit(300, 30);
     private static final BucketKey KEY = BucketKey.of(LIMIT, "k");
 
     private final NodeBook a = Fixture.node("a");
@@ -276,8 +276,8 @@ class NodeBookTest {
 
     @Test
     void denyAndAdmitDoWithoutShares() {
-        BucketKey deny = BucketKey.of(new Limit("d", 10, 10, WhenOwnerLost.DENY), "k");
-        BucketKey admit = BucketKey.of(new Limit("m", 10, 10, WhenOwnerLost.ADMIT), "k");
+        BucketKey deny = BucketKey.of(new LimitSpec("d", 10, 10, WhenOwnerLost.DENY), "k");
+        BucketKey admit = BucketKey.of(new LimitSpec("m", 10, 10, WhenOwnerLost.ADMIT), "k");
         LimitCell denying = Fixture.cell(a, deny, 0);
         LimitCell admitting = Fixture.cell(a, admit, 0);
         for (LimitCell cell : List.of(denying, admitting)) {

@@ -1,7 +1,7 @@
 package io.weir.node.decide.limit.sim;
 
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -26,7 +26,7 @@ final class Client {
         this.world = world;
         this.key = key;
         this.random = random;
-        Limit limit = key.limit();
+        LimitSpec limit = key.limit();
         boolean far = demand == Traffic.Demand.FAR_WITHIN;
         this.burst = far ? 1 : Math.max(1, BURST * limit.burst());
         this.perNano = (far ? FAR : RATE) * limit.ratePerSecond() / 1e9;

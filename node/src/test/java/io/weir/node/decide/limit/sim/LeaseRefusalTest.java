@@ -5,7 +5,7 @@ import static io.weir.node.decide.limit.sim.Setting.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.sim.Setting.Planned;
 import io.weir.node.decide.limit.sim.Setting.WireSetting;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ class LeaseRefusalTest {
         // What is far below a limit is also far below a node's part of it, and that gains a token in a second.
         double slowest = far ? 6 : burst / 20.0;
         double rate = Math.exp(random.nextDouble(Math.log(slowest), Math.log(Math.max(slowest + 1, fastest))));
-        Limit limit = new Limit("sim", rate, burst, WhenOwnerLost.SHARE);
+        LimitSpec limit = new LimitSpec("sim", rate, burst, WhenOwnerLost.SHARE);
         WireSetting wire = new WireSetting(0, 0, 0, MS / 2, 0);
         return new Setting(
                 seed,

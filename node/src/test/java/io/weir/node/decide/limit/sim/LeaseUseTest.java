@@ -5,7 +5,7 @@ import static io.weir.node.decide.limit.sim.Setting.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.sim.Setting.Planned;
 import io.weir.node.decide.limit.sim.Setting.WireSetting;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ class LeaseUseTest {
     }
 
     private static Setting setting(long seed, double rate, long burst, int nodes, long seconds, List<Planned> faults) {
-        Limit limit = new Limit("sim", rate, burst, WhenOwnerLost.SHARE);
+        LimitSpec limit = new LimitSpec("sim", rate, burst, WhenOwnerLost.SHARE);
         return new Setting(
                 seed,
                 nodes,

@@ -2,7 +2,7 @@ package io.weir.node.decide.limit.sim;
 
 import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -48,7 +48,7 @@ record Setting(
         for (Planned planned : faults) {
             duration = Math.max(duration, planned.at() + aftermath(planned));
         }
-        Limit limit = limit(random);
+        LimitSpec limit = limit(random);
         int keys = random.nextInt(8) == 0 ? 2 : 1;
         return new Setting(
                 seed, 3 + random.nextInt(3), keys(limit, keys), duration, wire(random), Traffic.Demand.DRAWN, faults);
@@ -85,15 +85,15 @@ record Setting(
         };
     }
 
-    private static Limit limit(SplittableRandom random) {
+    private static LimitSpec limit(SplittableRandom random) {
         long burst = BURSTS[random.nextInt(BURSTS.length)];
         double fillSeconds = Math.exp(random.nextDouble(Math.log(0.02), Math.log(10)));
         double rate = Math.min(MAX_PER_SECOND, burst / fillSeconds);
-        return new Limit("sim", rate, burst, random.nextInt(8) == 0 ? WhenOwnerLost.DENY : WhenOwnerLost.SHARE);
+        return new LimitSpec("sim", rate, burst, random.nextInt(8) == 0 ? WhenOwnerLost.DENY : WhenOwnerLost.SHARE);
     }
 
     /** Keys that one partition owns. */
-    static List<BucketKey> keys(Limit limit, int count) {
+    static List<BucketKey> keys(LimitSpec limit, int count) {
         List<BucketKey> keys = new ArrayList<>(List.of(BucketKey.of(limit, "k")));
         for (int i = 0; keys.size() < count; i++) {
             BucketKey key = BucketKey.of(limit, "k" + i);

@@ -1,7 +1,7 @@
 package io.weir.node.decide.limit.sim;
 
 import io.weir.node.decide.limit.BucketKey;
-import io.weir.node.decide.limit.Limit;
+import io.weir.node.decide.limit.LimitSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -114,7 +114,7 @@ final class World {
             trace(node, "admits");
         }
         if (node.hasAdmittedApart()) {
-            Limit limit = key.limit();
+            LimitSpec limit = key.limit();
             long parts = Math.min(2, limit.burst());
             promise = apart.computeIfAbsent(
                     node + " " + key,

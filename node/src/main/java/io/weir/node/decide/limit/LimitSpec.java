@@ -10,9 +10,9 @@ import io.weir.config.model.Policy.WhenOwnerLost;
  * @param ratePerSecond tokens per second, above 0
  * @param burst capacity in tokens, at least 1
  */
-public record Limit(String name, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost) {
-    public static Limit of(Policy.RateLimit policy) {
-        return new Limit(policy.name(), policy.ratePerSecond(), policy.burst(), policy.whenOwnerLost());
+public record LimitSpec(String name, double ratePerSecond, long burst, WhenOwnerLost whenOwnerLost) {
+    public static LimitSpec of(Policy.RateLimit policy) {
+        return new LimitSpec(policy.name(), policy.ratePerSecond(), policy.burst(), policy.whenOwnerLost());
     }
 
     /** How long an empty bucket takes to fill; at most 73 years. */
