@@ -40,7 +40,7 @@ public final class OwnerBook {
     private final int partition;
     private final long incarnation;
     private final LimitTimes times;
-    private final MemberList members;
+    private final OwnerMembers members;
     private final Map<BucketKey, OwnerBucket> buckets = new HashMap<>();
     private final List<Reply> pendingMessages = new ArrayList<>();
     private final long begunNanos;
@@ -57,7 +57,7 @@ public final class OwnerBook {
     private long nextLease;
 
     private OwnerBook(
-            int partition, long incarnation, LimitTimes times, MemberList members, Timeline timeline, long nowNanos) {
+            int partition, long incarnation, LimitTimes times, OwnerMembers members, Timeline timeline, long nowNanos) {
         this(partition, incarnation, times, members, timeline, nowNanos, false, false);
     }
 
@@ -65,7 +65,7 @@ public final class OwnerBook {
             int partition,
             long incarnation,
             LimitTimes times,
-            MemberList members,
+            OwnerMembers members,
             Timeline timeline,
             long nowNanos,
             boolean recovering,
@@ -85,14 +85,14 @@ public final class OwnerBook {
     /** The partition has never had an owner: its buckets are full. */
     public static OwnerBook first(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
-        MemberList list = new MemberList(self, members, times, nowNanos, true);
+        OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, true);
         return new OwnerBook(partition, incarnation, times, list, new Timeline(nowNanos - FULL_NANOS), nowNanos);
     }
 
     /** After the previous owner crashed: buckets start empty once its leases are known or expired. */
     public static OwnerBook recover(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
-        MemberList list = new MemberList(self, members, times, nowNanos, false);
+        OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
         return new OwnerBook(partition, incarnation, times, list, new Timeline(nowNanos), nowNanos, true, false);
     }
 
@@ -109,7 +109,7 @@ public final class OwnerBook {
             LimitTimes times,
             long stoppedNanos,
             long nowNanos) {
-        MemberList list = new MemberList(self, members, times, nowNanos, false);
+        OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
         Timeline timeline = Timeline.of(carry.timeline(), stoppedNanos);
         OwnerBook book = new OwnerBook(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
         book.stoppedNanos = stoppedNanos;

@@ -1,6 +1,6 @@
 package io.weir.node.decide.limit;
 
-import io.weir.node.decide.limit.MemberList.MajorityContact;
+import io.weir.node.decide.limit.OwnerMembers.MajorityContact;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

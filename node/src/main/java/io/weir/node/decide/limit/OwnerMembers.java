@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * One owner's view of the members, including departed ones whose shares may still be active. The owner's own node is
  * included and pinged too.
  */
-final class MemberList {
+final class OwnerMembers {
     private final String self;
     private final LimitTimes times;
     private final boolean first;
@@ -25,7 +25,7 @@ final class MemberList {
     private long changedNanos;
 
     /** @param first no owner was there before, so no member can have a share yet */
-    MemberList(String self, Collection<String> members, LimitTimes times, long nowNanos, boolean first) {
+    OwnerMembers(String self, Collection<String> members, LimitTimes times, long nowNanos, boolean first) {
         this.self = self;
         this.times = times;
         this.first = first;
