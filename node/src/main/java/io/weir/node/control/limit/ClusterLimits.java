@@ -9,7 +9,7 @@ import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.LimitCellTable;
 import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.LimitTimes;
-import io.weir.node.decide.limit.NodeBook;
+import io.weir.node.decide.limit.NodeLeases;
 import io.weir.node.decide.limit.Pulse;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.LimitQuery.LimitCounters;
@@ -54,7 +54,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
             EntityTypeKey.create(LimitPartitionCommand.class, "weir-limit");
 
     private final ActorSystem<?> system;
-    private final NodeBook book;
+    private final NodeLeases book;
     private final LimitNodeContext node;
     private final LeaseWaitQueue room;
     private final ActorRef<LimitEnvelope> region;
@@ -69,7 +69,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     private ClusterLimits(ActorSystem<?> system, LimitTimes times) {
         this.system = system;
         String self = Cluster.get(system).selfMember().uniqueAddress().toString();
-        this.book = new NodeBook(self, times, this::wakeAgent);
+        this.book = new NodeLeases(self, times, this::wakeAgent);
         this.room = new LeaseWaitQueue(book);
         this.node = new LimitNodeContext(
                 self,

@@ -4,7 +4,7 @@ import io.weir.config.model.Policy.WhenOwnerLost;
 import io.weir.node.control.limit.ClusterLimits.ClusterLimiter;
 import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.LimitCellTable;
-import io.weir.node.decide.limit.NodeBook;
+import io.weir.node.decide.limit.NodeLeases;
 import io.weir.node.state.Limiter.Admission;
 import io.weir.node.state.Limiter.LimitAnswer;
 import io.weir.node.state.Limiter.Waiter;
@@ -26,7 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 final class LeaseWaitQueue {
     private static final long LOOK_AGAIN_NANOS = 1_000_000_000;
 
-    private final NodeBook book;
+    private final NodeLeases book;
     private final ConcurrentLinkedQueue<Newcomer> newcomers = new ConcurrentLinkedQueue<>();
     private final Map<LimitCell, ArrayDeque<Waiting>> waiting = new HashMap<>();
     private final IdentityHashMap<Executor, List<Runnable>> decided = new IdentityHashMap<>();
@@ -35,7 +35,7 @@ final class LeaseWaitQueue {
 
     private record Waiting(Executor loop, Waiter waiter, long sinceNanos) {}
 
-    LeaseWaitQueue(NodeBook book) {
+    LeaseWaitQueue(NodeLeases book) {
         this.book = book;
     }
 

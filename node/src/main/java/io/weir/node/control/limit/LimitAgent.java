@@ -4,7 +4,7 @@ import io.weir.node.control.limit.LimitAgentCommand.Own;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LimitSpec;
-import io.weir.node.decide.limit.NodeBook;
+import io.weir.node.decide.limit.NodeLeases;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitEnvelope;
 import io.weir.protocol.cluster.LimitMessage;
@@ -22,13 +22,13 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * This node's rate limit agent. Requests leases from owners in per-partition batches, decides waiting requests, sends
- * pings for local partitions and replies to other nodes' pings. It is the only writer of the {@link NodeBook}.
+ * pings for local partitions and replies to other nodes' pings. It is the only writer of the {@link NodeLeases}.
  */
 final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
     static final Duration TICK = Duration.ofMillis(20);
     static final Duration SWEEP = Duration.ofSeconds(1);
 
-    private final NodeBook book;
+    private final NodeLeases book;
     private final LeaseWaitQueue room;
     private final LimitPinger pinging;
     private final AtomicBoolean called;
@@ -40,7 +40,7 @@ final class LimitAgent extends AbstractBehavior<LimitAgentCommand> {
     /** @param called set by the sender of {@link Own#ATTEND} */
     LimitAgent(
             ActorContext<LimitAgentCommand> context,
-            NodeBook book,
+            NodeLeases book,
             LeaseWaitQueue room,
             LimitPinger pinging,
             AtomicBoolean called,

@@ -6,7 +6,7 @@ import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LimitSpec;
-import io.weir.node.decide.limit.NodeBook;
+import io.weir.node.decide.limit.NodeLeases;
 import io.weir.node.decide.limit.Pulse;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitDeskMessage.Held;
@@ -44,7 +44,7 @@ final class LimitPinger {
     private static final int PLACED_AT_ONCE = 16;
 
     private final ActorSystem<?> system;
-    private final NodeBook book;
+    private final NodeLeases book;
     private final LimitNodeContext node;
     private final Map<String, ActorRef<LimitDeskMessage>> peers;
     /** The last pings of each member that were not fenced. */
@@ -57,7 +57,7 @@ final class LimitPinger {
     private boolean placing;
 
     /** @param wanted set when an extra ping is requested, to coalesce partitions that start or stop together */
-    LimitPinger(ActorSystem<?> system, NodeBook book, LimitNodeContext node, AtomicBoolean wanted) {
+    LimitPinger(ActorSystem<?> system, NodeLeases book, LimitNodeContext node, AtomicBoolean wanted) {
         this.wanted = wanted;
         this.system = system;
         this.book = book;

@@ -45,7 +45,7 @@ public final class LimitCell {
 
     final BucketKey key;
     final OwnerWatch owner;
-    private final NodeBook book;
+    private final NodeLeases book;
 
     volatile @Nullable Lease lease;
     /** The owner grants nothing before this time. */
@@ -61,7 +61,7 @@ public final class LimitCell {
     /** Only the control side touches this. */
     final LeaseDemand demand;
 
-    LimitCell(BucketKey key, OwnerWatch owner, NodeBook book, long nowNanos) {
+    LimitCell(BucketKey key, OwnerWatch owner, NodeLeases book, long nowNanos) {
         this.key = key;
         this.owner = owner;
         this.book = book;

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 public final class LimitCellTable {
     private static final int MIN_SIZE = 64;
 
-    private final NodeBook book;
+    private final NodeLeases book;
     private final LimitSpec limit;
     private final long seed;
     private volatile AtomicReferenceArray<@Nullable LimitCell> cells = new AtomicReferenceArray<>(MIN_SIZE);
     private int size;
 
-    LimitCellTable(LimitSpec limit, NodeBook book) {
+    LimitCellTable(LimitSpec limit, NodeLeases book) {
         this.limit = limit;
         this.book = book;
         this.seed = BucketKey.seed(limit);

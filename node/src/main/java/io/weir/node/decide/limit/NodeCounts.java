@@ -2,7 +2,7 @@ package io.weir.node.decide.limit;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Cumulative counters of a {@link NodeBook}. Thread-safe. */
+/** Cumulative counters of a {@link NodeLeases}. Thread-safe. */
 public final class NodeCounts {
     final LongAdder asks = new LongAdder();
     final LongAdder grants = new LongAdder();

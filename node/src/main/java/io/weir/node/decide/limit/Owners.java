@@ -99,7 +99,7 @@ final class Owners {
         }
     }
 
-    /** See {@link NodeBook#unheard}. */
+    /** See {@link NodeLeases#unheard}. */
     List<Integer> unheard(int group, int max) {
         List<Integer> found = new ArrayList<>();
         for (int first = 0; first < watches.length && found.size() < max; first += group) {

@@ -26,11 +26,11 @@ final class Fixture {
         return new LimitSpec("test", ratePerSecond, burst, WhenOwnerLost.SHARE);
     }
 
-    static NodeBook node(String name) {
-        return new NodeBook(name, TIMES, () -> {});
+    static NodeLeases node(String name) {
+        return new NodeLeases(name, TIMES, () -> {});
     }
 
-    static LimitCell cell(NodeBook node, BucketKey key, long now) {
+    static LimitCell cell(NodeLeases node, BucketKey key, long now) {
         LimitCell cell = node.cell(node.table(key.limit()), key.bytes(), now);
         if (cell == null) {
             throw new AssertionError("the table is full");
@@ -39,8 +39,8 @@ final class Fixture {
     }
 
     /** All those members get a ping and answer it at once. */
-    static void ping(OwnerBook owner, long now, NodeBook... nodes) {
-        for (NodeBook node : nodes) {
+    static void ping(OwnerBook owner, long now, NodeLeases... nodes) {
+        for (NodeLeases node : nodes) {
             Ping ping = owner.ping(node.membership().self, now);
             Optional<Pong> pong = node.ping(ping, now);
             pong.ifPresent(answer -> owner.onPong(answer, now));
@@ -49,7 +49,7 @@ final class Fixture {
     }
 
     /** What the node has to say reaches the owner, and the owner's answers the node, without delay. */
-    static List<Grant> exchange(NodeBook node, OwnerBook owner, long now) {
+    static List<Grant> exchange(NodeLeases node, OwnerBook owner, long now) {
         List<Grant> grants = new ArrayList<>();
         for (LeaseMessage message : node.process(now)) {
             if (message instanceof Ask ask) {
@@ -63,7 +63,7 @@ final class Fixture {
     }
 
     /** Asks the owner for {@code count} waiting requests; how many of them are admitted then. */
-    static long request(NodeBook node, OwnerBook owner, LimitCell cell, long count, long now) {
+    static long request(NodeLeases node, OwnerBook owner, LimitCell cell, long count, long now) {
         node.await(cell, count);
         exchange(node, owner, now);
         node.decided(cell, count);
@@ -84,9 +84,9 @@ final class Fixture {
     }
 
     /** An owner that is in touch with all its members. */
-    static OwnerBook owner(BucketKey key, long now, NodeBook... nodes) {
+    static OwnerBook owner(BucketKey key, long now, NodeLeases... nodes) {
         Set<String> names = new java.util.TreeSet<>();
-        for (NodeBook node : nodes) {
+        for (NodeLeases node : nodes) {
             names.add(node.membership().self);
         }
         OwnerBook owner = OwnerBook.first(key.partition(), 1, "a", names, TIMES, now);

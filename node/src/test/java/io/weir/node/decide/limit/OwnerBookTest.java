@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 class OwnerBookTest {
     private static final BucketKey KEY = BucketKey.of(Fixture.limit(100, 30), "k");
 
-    private final NodeBook a = Fixture.node("a");
-    private final NodeBook b = Fixture.node("b");
-    private final NodeBook c = Fixture.node("c");
+    private final NodeLeases a = Fixture.node("a");
+    private final NodeLeases b = Fixture.node("b");
+    private final NodeLeases c = Fixture.node("c");
 
     @Test
     void theFirstOwnerGrantsFromAFullBucketAsSoonAsAMajorityIsInTouch() {
@@ -36,7 +36,7 @@ class OwnerBookTest {
         OwnerBook owner = Fixture.owner(slow, 0, a, b, c);
         List<Long> admitted = new ArrayList<>();
         long at = 0;
-        for (NodeBook node : List.of(a, b, c, a, b, c)) {
+        for (NodeLeases node : List.of(a, b, c, a, b, c)) {
             at += 50;
             LimitCell cell = Fixture.cell(node, slow, ms(at));
             admitted.add(Fixture.request(node, owner, cell, 1, ms(at)));
@@ -181,7 +181,7 @@ class OwnerBookTest {
 
         // Another machine, another clock.
         OwnerBook after = OwnerBook.resume(carry, 2, "b", ABC, TIMES, ms(700_000), ms(700_000));
-        for (NodeBook node : List.of(a, b, c)) {
+        for (NodeLeases node : List.of(a, b, c)) {
             LeaseMessage.Ping ping = after.ping(node.membership().self, ms(700_001));
             after.onPong(node.ping(ping, ms(12)).orElseThrow(), ms(700_001));
         }

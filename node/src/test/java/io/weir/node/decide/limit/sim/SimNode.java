@@ -6,7 +6,7 @@ import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Return;
 import io.weir.node.decide.limit.LimitTimes;
-import io.weir.node.decide.limit.NodeBook;
+import io.weir.node.decide.limit.NodeLeases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -20,7 +20,7 @@ final class SimNode {
     private final World world;
     private final String name;
     private final Clock clock;
-    private final NodeBook book;
+    private final NodeLeases book;
     private final SplittableRandom random;
     private final View view;
     private final Desk desk;
@@ -36,7 +36,7 @@ final class SimNode {
         this.name = name;
         this.clock = clock;
         this.random = random;
-        this.book = new NodeBook(name, LimitTimes.DEFAULT, this::attendSoon);
+        this.book = new NodeLeases(name, LimitTimes.DEFAULT, this::attendSoon);
         this.view = new View(world, this);
         this.desk = new Desk(world, this);
     }
@@ -202,7 +202,7 @@ final class SimNode {
         return view;
     }
 
-    NodeBook book() {
+    NodeLeases book() {
         return book;
     }
 

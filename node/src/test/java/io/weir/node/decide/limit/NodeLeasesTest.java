@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class NodeBookTest {
+class NodeLeasesTest {
     private static final LimitSpec LIMIT = Fixture.limit(300, 30);
     private static final BucketKey KEY = BucketKey.of(LIMIT, "k");
 
-    private final NodeBook a = Fixture.node("a");
-    private final NodeBook b = Fixture.node("b");
-    private final NodeBook c = Fixture.node("c");
+    private final NodeLeases a = Fixture.node("a");
+    private final NodeLeases b = Fixture.node("b");
+    private final NodeLeases c = Fixture.node("c");
     private final OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
 
     @Test
@@ -257,7 +257,7 @@ class NodeBookTest {
         BucketKey small = BucketKey.of(Fixture.limit(10, 2), "k");
         OwnerBook of = Fixture.owner(small, 0, a, b, c);
         long withShare = 0;
-        for (NodeBook node : List.of(a, b, c)) {
+        for (NodeLeases node : List.of(a, b, c)) {
             LimitCell cell = Fixture.cell(node, small, 0);
             ping(of, ms(100), node);
             withShare += admit(cell, 5, ms(2_000));

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Only the control side may call it, except {@link #table}, {@link LimitCellTable#find} and {@link LimitCell#admit}, which any
  * loop may call.
  */
-public final class NodeBook {
+public final class NodeLeases {
     /** At this size, idle keys must be evicted before new ones are added. */
     private static final int MAX_CELLS = 200_000;
 
@@ -59,7 +59,7 @@ public final class NodeBook {
     private record Installed(LimitCell cell, Lease lease) {}
 
     /** @param poke called by any thread when {@link #process} has something to do */
-    public NodeBook(String self, LimitTimes times, Runnable poke) {
+    public NodeLeases(String self, LimitTimes times, Runnable poke) {
         this.membership = new MembershipState(self, times);
         this.times = times;
         this.owners = new Owners(membership, times);
