@@ -3,7 +3,7 @@ package io.weir.node.control.limit;
 import io.weir.node.control.limit.LimitNodeContext.OwnedPartitions;
 import io.weir.node.control.limit.LimitPartitionCommand.Own;
 import io.weir.node.decide.limit.HandoverState;
-import io.weir.node.decide.limit.OwnerBook;
+import io.weir.node.decide.limit.OwnerState;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitMessage;
 import java.time.Duration;
@@ -163,24 +163,24 @@ final class LimitPartition {
         }
         OwnedPartitions.Owned owned =
                 new OwnedPartitions.Owned(partition, incarnation, context.getSelf(), incarnation > 1);
-        OwnerBook book = book(inherited, System.nanoTime());
+        OwnerState book = book(inherited, System.nanoTime());
         node.owned().add(owned);
         // Read after registering, so that pings sent from now on cover this partition.
         long since = System.nanoTime();
         return new PartitionOwner(node, owned, book, since, context, waiting, carries).start(timers);
     }
 
-    private OwnerBook book(Optional<LimitCarry> left, long now) {
+    private OwnerState book(Optional<LimitCarry> left, long now) {
         if (incarnation == 1) {
-            return OwnerBook.first(
+            return OwnerState.first(
                     partition, incarnation, node.self(), node.heartbeats().members(), node.times(), now);
         }
         Optional<HandoverState> carry =
                 left.filter(one -> one.incarnation() == incarnation - 1).map(LimitWire::carry);
         long stopped = node.owned().whenStopped(partition, incarnation - 1, begunNanos);
-        return carry.map(one -> OwnerBook.resume(
+        return carry.map(one -> OwnerState.resume(
                         one, incarnation, node.self(), node.heartbeats().members(), node.times(), stopped, now))
-                .orElseGet(() -> OwnerBook.recover(
+                .orElseGet(() -> OwnerState.recover(
                         partition, incarnation, node.self(), node.heartbeats().members(), node.times(), now));
     }
 }

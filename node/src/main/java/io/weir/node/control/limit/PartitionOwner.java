@@ -6,7 +6,7 @@ import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LimitSpec;
-import io.weir.node.decide.limit.OwnerBook;
+import io.weir.node.decide.limit.OwnerState;
 import io.weir.protocol.cluster.LimitCarry;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitMessage;
@@ -28,7 +28,7 @@ import org.apache.pekko.cluster.ddata.typed.javadsl.DistributedData;
 import org.apache.pekko.cluster.ddata.typed.javadsl.Replicator;
 import org.apache.pekko.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 
-/** The owner of one partition: moves messages in and out of its {@link OwnerBook}, and hands it over when it stops. */
+/** The owner of one partition: moves messages in and out of its {@link OwnerState}, and hands it over when it stops. */
 final class PartitionOwner {
     private static final Duration RECOVERY_TICK = Duration.ofMillis(50);
     private static final Duration SWEEP = Duration.ofSeconds(1);
@@ -42,7 +42,7 @@ final class PartitionOwner {
 
     private final LimitNodeContext node;
     private final OwnedPartitions.Owned owned;
-    private final OwnerBook book;
+    private final OwnerState book;
     private final long sinceNanos;
     private final ActorContext<LimitPartitionCommand> context;
     private final StashBuffer<LimitPartitionCommand> waiting;
@@ -58,7 +58,7 @@ final class PartitionOwner {
     PartitionOwner(
             LimitNodeContext node,
             OwnedPartitions.Owned owned,
-            OwnerBook book,
+            OwnerState book,
             long sinceNanos,
             ActorContext<LimitPartitionCommand> context,
             StashBuffer<LimitPartitionCommand> waiting,
@@ -154,7 +154,7 @@ final class PartitionOwner {
         if (!grants.isEmpty()) {
             asks.desk().tell(new LimitDeskMessage.Grants(book.incarnation(), asks.terms(), grants));
         }
-        for (OwnerBook.Reply reply : book.pendingMessages()) {
+        for (OwnerState.Reply reply : book.pendingMessages()) {
             ActorRef<LimitDeskMessage> desk = node.agents().get(reply.node());
             if (desk != null) {
                 LeaseMessage.Grant grant = reply.grant();
@@ -177,7 +177,7 @@ final class PartitionOwner {
     }
 
     private void inspect(LimitMessage.Inspect inspect, long now) {
-        OwnerBook.View view = book.view(BucketKey.of(LimitWire.limit(inspect.terms()), inspect.key()), now);
+        OwnerState.View view = book.view(BucketKey.of(LimitWire.limit(inspect.terms()), inspect.key()), now);
         List<LimitMessage.BucketLease> leases = view.leases().stream()
                 .map(lease -> new LimitMessage.BucketLease(
                         lease.node(), lease.tokens(), TimeUnit.NANOSECONDS.toMillis(lease.endsInNanos())))

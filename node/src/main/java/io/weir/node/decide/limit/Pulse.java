@@ -155,7 +155,7 @@ public final class Pulse {
      *
      * @param sinceNanos pings sent from then on cover its partition
      */
-    public void feed(OwnerBook owner, long sinceNanos, long nowNanos) {
+    public void feed(OwnerState owner, long sinceNanos, long nowNanos) {
         // Replies first: a membership change settles the buckets, and members without a reply count as silent.
         feedReplies(owner, sinceNanos, nowNanos);
         if (owner.changeMembers(members, nowNanos)) {
@@ -164,7 +164,7 @@ public final class Pulse {
         }
     }
 
-    private void feedReplies(OwnerBook owner, long sinceNanos, long nowNanos) {
+    private void feedReplies(OwnerState owner, long sinceNanos, long nowNanos) {
         beats.forEach((member, beat) -> {
             owner.contact(member, beat.contactSent(), beat.contactHeard(), beat.pongSent());
             if (beat.retired()) {

@@ -1,6 +1,6 @@
 /**
  * The distributed rate limit protocol: leases, incarnations and standing shares ({@code docs/limits.md}). Pure: the
- * caller supplies monotonic nanoseconds, and messages are records. {@code OwnerBook} and {@code OwnerBucket} are the owner's
+ * caller supplies monotonic nanoseconds, and messages are records. {@code OwnerState} and {@code OwnerBucket} are the owner's
  * side, {@code NodeLeases} and {@code LimitCell} the node's. Event loops touch only {@code LimitCell}, {@code Lease} and {@code
  * LimitCellTable}. Start with {@code OwnerBucket}.
  */

@@ -39,7 +39,7 @@ final class Fixture {
     }
 
     /** All those members get a ping and answer it at once. */
-    static void ping(OwnerBook owner, long now, NodeLeases... nodes) {
+    static void ping(OwnerState owner, long now, NodeLeases... nodes) {
         for (NodeLeases node : nodes) {
             Ping ping = owner.ping(node.membership().self, now);
             Optional<Pong> pong = node.ping(ping, now);
@@ -49,7 +49,7 @@ final class Fixture {
     }
 
     /** What the node has to say reaches the owner, and the owner's answers the node, without delay. */
-    static List<Grant> exchange(NodeLeases node, OwnerBook owner, long now) {
+    static List<Grant> exchange(NodeLeases node, OwnerState owner, long now) {
         List<Grant> grants = new ArrayList<>();
         for (LeaseMessage message : node.process(now)) {
             if (message instanceof Ask ask) {
@@ -63,7 +63,7 @@ final class Fixture {
     }
 
     /** Asks the owner for {@code count} waiting requests; how many of them are admitted then. */
-    static long request(NodeLeases node, OwnerBook owner, LimitCell cell, long count, long now) {
+    static long request(NodeLeases node, OwnerState owner, LimitCell cell, long count, long now) {
         node.await(cell, count);
         exchange(node, owner, now);
         node.decided(cell, count);
@@ -84,12 +84,12 @@ final class Fixture {
     }
 
     /** An owner that is in touch with all its members. */
-    static OwnerBook owner(BucketKey key, long now, NodeLeases... nodes) {
+    static OwnerState owner(BucketKey key, long now, NodeLeases... nodes) {
         Set<String> names = new java.util.TreeSet<>();
         for (NodeLeases node : nodes) {
             names.add(node.membership().self);
         }
-        OwnerBook owner = OwnerBook.first(key.partition(), 1, "a", names, TIMES, now);
+        OwnerState owner = OwnerState.first(key.partition(), 1, "a", names, TIMES, now);
         ping(owner, now, nodes);
         return owner;
     }

@@ -21,7 +21,7 @@ class NodeLeasesTest {
     private final NodeLeases a = Fixture.node("a");
     private final NodeLeases b = Fixture.node("b");
     private final NodeLeases c = Fixture.node("c");
-    private final OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+    private final OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
 
     @Test
     void aNewKeyAsksForExactlyWhatIsWaiting() {
@@ -45,7 +45,7 @@ class NodeLeasesTest {
     private long pinged;
 
     /** What requests say is left, with the milliseconds at which they come. */
-    private List<Long> left(LimitCell cell, OwnerBook of, long... millis) {
+    private List<Long> left(LimitCell cell, OwnerState of, long... millis) {
         List<Long> left = new ArrayList<>();
         for (long at : millis) {
             for (; pinged <= at; pinged += 100) {
@@ -78,7 +78,7 @@ class NodeLeasesTest {
     @Test
     void aSlowBucketCountsDown() {
         BucketKey slow = BucketKey.of(Fixture.limit(10 / 60.0, 3), "k");
-        OwnerBook slowly = Fixture.owner(slow, 0, a, b, c);
+        OwnerState slowly = Fixture.owner(slow, 0, a, b, c);
         LimitCell cell = Fixture.cell(a, slow, 0);
         long minute = 60_000;
         assertThat(left(cell, slowly, minute, minute + 900, minute + 1_800)).containsExactly(2L, 1L, 0L);
@@ -204,7 +204,7 @@ class NodeLeasesTest {
         a.await(cell, 3);
         Ask ask = (Ask) a.process(ms(1)).get(0);
         Grant late = owner.ask(ask, ms(1)).orElseThrow();
-        OwnerBook next = OwnerBook.recover(KEY.partition(), 2, "b", Fixture.ABC, Fixture.TIMES, ms(2));
+        OwnerState next = OwnerState.recover(KEY.partition(), 2, "b", Fixture.ABC, Fixture.TIMES, ms(2));
         ping(next, ms(2), a, b, c);
         assertThat(a.granted(late, ms(3))).isNull();
         assertThat(cell.admit(ms(3))).isEqualTo(LimitCell.WAIT);
@@ -255,7 +255,7 @@ class NodeLeasesTest {
     @Test
     void aBucketSmallerThanTheClusterHasSharesForItsFirstMembersOnly() {
         BucketKey small = BucketKey.of(Fixture.limit(10, 2), "k");
-        OwnerBook of = Fixture.owner(small, 0, a, b, c);
+        OwnerState of = Fixture.owner(small, 0, a, b, c);
         long withShare = 0;
         for (NodeLeases node : List.of(a, b, c)) {
             LimitCell cell = Fixture.cell(node, small, 0);
@@ -281,7 +281,7 @@ class NodeLeasesTest {
         LimitCell denying = Fixture.cell(a, deny, 0);
         LimitCell admitting = Fixture.cell(a, admit, 0);
         for (LimitCell cell : List.of(denying, admitting)) {
-            OwnerBook of = OwnerBook.first(cell.key().partition(), 1, "a", Fixture.ABC, Fixture.TIMES, 0);
+            OwnerState of = OwnerState.first(cell.key().partition(), 1, "a", Fixture.ABC, Fixture.TIMES, 0);
             ping(of, 0, a, b, c);
         }
         assertThat(admit(denying, 20, ms(2_000))).isZero();

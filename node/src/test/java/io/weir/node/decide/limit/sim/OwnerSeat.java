@@ -5,7 +5,7 @@ import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
 import io.weir.node.decide.limit.LeaseMessage.Return;
-import io.weir.node.decide.limit.OwnerBook;
+import io.weir.node.decide.limit.OwnerState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -17,14 +17,14 @@ final class OwnerSeat {
 
     private final World world;
     private final SimNode node;
-    private final OwnerBook book;
+    private final OwnerState book;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private final long since;
     private boolean reporting;
     private boolean outdated;
     private boolean stopped;
 
-    OwnerSeat(World world, SimNode node, OwnerBook book) {
+    OwnerSeat(World world, SimNode node, OwnerState book) {
         this.world = world;
         this.node = node;
         this.book = book;
@@ -130,7 +130,7 @@ final class OwnerSeat {
     }
 
     private void sendOthers() {
-        for (OwnerBook.Reply reply : book.pendingMessages()) {
+        for (OwnerState.Reply reply : book.pendingMessages()) {
             Grant grant = reply.grant();
             if (grant.tokens() > 0) {
                 Ask ask = new Ask(grant.key(), reply.node(), grant.tokens(), 0, 0, 0, grant.askSent());

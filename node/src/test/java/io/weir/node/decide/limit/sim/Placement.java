@@ -3,7 +3,7 @@ package io.weir.node.decide.limit.sim;
 import io.weir.node.decide.limit.HandoverState;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LimitTimes;
-import io.weir.node.decide.limit.OwnerBook;
+import io.weir.node.decide.limit.OwnerState;
 import io.weir.node.decide.limit.sim.View.Status;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -136,7 +136,7 @@ final class Placement {
 
     private void start(SimNode node) {
         long incarnation = ++incarnations;
-        OwnerBook book = book(node, incarnation);
+        OwnerState book = book(node, incarnation);
         world.trace(node, "owns, incarnation " + incarnation + (book.isRecovering() ? "" : ", at once"));
         world.tally().owners.increment();
         seat = new OwnerSeat(world, node, book);
@@ -146,16 +146,16 @@ final class Placement {
         late.forEach(one -> node.hear(one.message(), one.from()));
     }
 
-    private OwnerBook book(SimNode node, long incarnation) {
+    private OwnerState book(SimNode node, long incarnation) {
         String self = node.name();
         Collection<String> members = node.desk().pulse().members();
         LimitTimes times = LimitTimes.DEFAULT;
         long now = node.now();
         if (incarnation == 1) {
-            return OwnerBook.first(partition, incarnation, self, members, times, now);
+            return OwnerState.first(partition, incarnation, self, members, times, now);
         }
         return left.filter(carry -> carry.incarnation() == incarnation - 1)
-                .map(carry -> OwnerBook.resume(
+                .map(carry -> OwnerState.resume(
                         carry, incarnation, self, members, times, node.desk().stopped(incarnation - 1, now), now))
                 .orElseGet(() -> world.slip().recovered(partition, incarnation, self, members, times, now));
     }

@@ -4,7 +4,7 @@ import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LimitTimes;
-import io.weir.node.decide.limit.OwnerBook;
+import io.weir.node.decide.limit.OwnerState;
 import io.weir.node.decide.limit.Pulse;
 import java.util.Collection;
 import java.util.List;
@@ -17,9 +17,9 @@ interface Slip {
     Slip NONE = new Slip() {};
 
     /** The owner that follows one that crashed. */
-    default OwnerBook recovered(
+    default OwnerState recovered(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long now) {
-        return OwnerBook.recover(partition, incarnation, self, members, times, now);
+        return OwnerState.recover(partition, incarnation, self, members, times, now);
     }
 
     /** As an answer arrives at its node. */
@@ -41,7 +41,7 @@ interface Slip {
     default void granted(OwnerSeat seat, Ask ask, Grant grant) {}
 
     /** The owner has been told what the pings have brought. */
-    default void fed(OwnerBook owner, Collection<String> members, long now) {}
+    default void fed(OwnerState owner, Collection<String> members, long now) {}
 
     /** Nobody minds incarnations, and nobody learns that it has been removed. */
     default boolean ignoresRemoval() {

@@ -6,7 +6,7 @@ import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Return;
 import io.weir.node.decide.limit.LimitTimes;
-import io.weir.node.decide.limit.OwnerBook;
+import io.weir.node.decide.limit.OwnerState;
 import io.weir.node.decide.limit.Pulse;
 import java.util.Collection;
 import java.util.List;
@@ -16,20 +16,20 @@ enum Slips implements Slip {
     /** What was left is taken to be nothing lent and nothing spent, as if it had been handed over in peace. */
     A_NEW_OWNER_STARTS_FULL {
         @Override
-        public OwnerBook recovered(
+        public OwnerState recovered(
                 int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long now) {
             HandoverState full = new HandoverState(
                     partition,
                     incarnation - 1,
                     List.of(new HandoverState.Aged(3_600 * Setting.SECOND, List.of())),
                     List.of());
-            return OwnerBook.resume(full, incarnation, self, members, times, now, now);
+            return OwnerState.resume(full, incarnation, self, members, times, now, now);
         }
     },
     /** Every member counts as heard at every moment, so nobody is ever silent. */
     AN_OWNER_DOES_NOT_DEDUCT_WOKEN_SHARES {
         @Override
-        public void fed(OwnerBook owner, Collection<String> members, long now) {
+        public void fed(OwnerState owner, Collection<String> members, long now) {
             members.forEach(member -> owner.dropped(member, now, now));
         }
     },

@@ -21,7 +21,7 @@ import java.util.Set;
  * <p>A successor starts in recovery and grants nothing until all members have replied or all its predecessor's leases
  * have expired. It also grants nothing while fenced, that is, when no majority has replied to a ping sent within F.
  */
-public final class OwnerBook {
+public final class OwnerState {
     /** At this size, new keys are rejected until others are evicted. */
     private static final int MAX_BUCKETS = 50_000;
 
@@ -56,12 +56,12 @@ public final class OwnerBook {
     private boolean frozen;
     private long nextLease;
 
-    private OwnerBook(
+    private OwnerState(
             int partition, long incarnation, LimitTimes times, OwnerMembers members, Timeline timeline, long nowNanos) {
         this(partition, incarnation, times, members, timeline, nowNanos, false, false);
     }
 
-    private OwnerBook(
+    private OwnerState(
             int partition,
             long incarnation,
             LimitTimes times,
@@ -83,17 +83,17 @@ public final class OwnerBook {
     }
 
     /** The partition has never had an owner: its buckets are full. */
-    public static OwnerBook first(
+    public static OwnerState first(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
         OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, true);
-        return new OwnerBook(partition, incarnation, times, list, new Timeline(nowNanos - FULL_NANOS), nowNanos);
+        return new OwnerState(partition, incarnation, times, list, new Timeline(nowNanos - FULL_NANOS), nowNanos);
     }
 
     /** After the previous owner crashed: buckets start empty once its leases are known or expired. */
-    public static OwnerBook recover(
+    public static OwnerState recover(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
         OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
-        return new OwnerBook(partition, incarnation, times, list, new Timeline(nowNanos), nowNanos, true, false);
+        return new OwnerState(partition, incarnation, times, list, new Timeline(nowNanos), nowNanos, true, false);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class OwnerBook {
      *
      * @param stoppedNanos the previous owner had stopped by then; refill starts there
      */
-    public static OwnerBook resume(
+    public static OwnerState resume(
             HandoverState carry,
             long incarnation,
             String self,
@@ -111,7 +111,7 @@ public final class OwnerBook {
             long nowNanos) {
         OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
         Timeline timeline = Timeline.of(carry.timeline(), stoppedNanos);
-        OwnerBook book = new OwnerBook(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
+        OwnerState book = new OwnerState(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
         book.stoppedNanos = stoppedNanos;
         carry.buckets().forEach(bucket -> book.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
         return book;

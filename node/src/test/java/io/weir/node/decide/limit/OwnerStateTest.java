@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OwnerBookTest {
+class OwnerStateTest {
     private static final BucketKey KEY = BucketKey.of(Fixture.limit(100, 30), "k");
 
     private final NodeLeases a = Fixture.node("a");
@@ -21,7 +21,7 @@ class OwnerBookTest {
 
     @Test
     void theFirstOwnerGrantsFromAFullBucketAsSoonAsAMajorityIsInTouch() {
-        OwnerBook owner = OwnerBook.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
+        OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         assertThat(owner.ask(ask(KEY, "a", 10, 0), 0)).as("nobody heard yet").isEmpty();
         ping(owner, 0, a, b);
         Grant grant = owner.ask(ask(KEY, "a", 10, 0), ms(1)).orElseThrow();
@@ -33,7 +33,7 @@ class OwnerBookTest {
     @Test
     void aClientThatChangesNodesHasItsWholeBurstAndNoMore() {
         BucketKey slow = BucketKey.of(Fixture.limit(0.5, 5), "k");
-        OwnerBook owner = Fixture.owner(slow, 0, a, b, c);
+        OwnerState owner = Fixture.owner(slow, 0, a, b, c);
         List<Long> admitted = new ArrayList<>();
         long at = 0;
         for (NodeLeases node : List.of(a, b, c, a, b, c)) {
@@ -47,11 +47,11 @@ class OwnerBookTest {
 
     @Test
     void unusedLeasesAreRecalledBeforeAnybodyIsDenied() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         Grant held = owner.ask(ask(KEY, "a", 30, 7), ms(1)).orElseThrow();
         assertThat(owner.ask(ask(KEY, "b", 1, ms(2)), ms(2))).isEmpty();
         assertThat(owner.pendingMessages())
-                .containsExactly(new OwnerBook.Reply("a", Grant.recall(KEY, 1, held.leaseId(), 7)));
+                .containsExactly(new OwnerState.Reply("a", Grant.recall(KEY, 1, held.leaseId(), 7)));
         owner.returned(new LeaseMessage.Return(KEY, "a", held.leaseId(), 12), ms(3));
         assertThat(owner.pendingMessages()).singleElement().satisfies(reply -> {
             assertThat(reply.node()).isEqualTo("b");
@@ -61,7 +61,7 @@ class OwnerBookTest {
 
     @Test
     void aNodeThatReturnsNothingDelaysTheDenialOfOthersOnlyBriefly() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         owner.ask(ask(KEY, "a", 30, 0), ms(1));
         assertThat(owner.ask(ask(KEY, "b", 1, ms(2)), ms(2))).isEmpty();
         assertThat(owner.ask(ask(KEY, "b", 1, ms(102)), ms(102))).isEmpty();
@@ -72,7 +72,7 @@ class OwnerBookTest {
 
     @Test
     void asksThatWereHeldBackWhileThePartitionMovedTakeNothing() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         for (long at = 100; at <= 3000; at += 100) {
             ping(owner, ms(at), a, b, c);
         }
@@ -92,7 +92,7 @@ class OwnerBookTest {
         List<LeaseMessage> asks = new ArrayList<>(b.process(ms(1)));
         b.tick(ms(101));
         asks.addAll(b.process(ms(101)));
-        OwnerBook owner = Fixture.owner(slow, ms(102), a, b, c);
+        OwnerState owner = Fixture.owner(slow, ms(102), a, b, c);
         List<Long> granted = asks.stream()
                 .map(ask -> owner.ask((LeaseMessage.Ask) ask, ms(103))
                         .map(Grant::tokens)
@@ -104,7 +104,7 @@ class OwnerBookTest {
 
     @Test
     void aMemberIsDeductedFromT1AfterTheLastPingItAnswered() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         ping(owner, ms(100), a, b, c);
         ping(owner, ms(400), a, b);
         assertThat(owner.view(KEY, ms(599)).tokens()).isEqualTo(30);
@@ -123,7 +123,7 @@ class OwnerBookTest {
 
     @Test
     void anOwnerWithoutAMajorityStopsGrantingAfterF() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         ping(owner, ms(900), a);
         assertThat(owner.ask(ask(KEY, "a", 1, ms(1000)), ms(1000))).isPresent();
         assertThat(owner.ask(ask(KEY, "a", 1, ms(1001)), ms(1001))).isEmpty();
@@ -134,7 +134,7 @@ class OwnerBookTest {
 
     @Test
     void noLeaseOutlivesTheWakingOfAShareThatIsNotDeducted() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         ping(owner, ms(450), a, b);
         Grant grant = owner.ask(ask(KEY, "a", 1, ms(480)), ms(490)).orElseThrow();
         assertThat(ms(490) + grant.lifeNanos())
@@ -144,17 +144,17 @@ class OwnerBookTest {
 
     @Test
     void anOwnerAfterACrashBeginsEmptyOnceAllHaveReported() {
-        OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState before = Fixture.owner(KEY, 0, a, b, c);
         LimitCell cell = Fixture.cell(b, KEY, 0);
         assertThat(Fixture.request(b, before, cell, 10, ms(1))).isEqualTo(10);
         Fixture.request(b, before, cell, 10, ms(2));
 
-        OwnerBook after = OwnerBook.recover(KEY.partition(), 2, "a", ABC, TIMES, ms(100));
+        OwnerState after = OwnerState.recover(KEY.partition(), 2, "a", ABC, TIMES, ms(100));
         ping(after, ms(100), a, b);
         assertThat(after.isRecovering()).isTrue();
         ping(after, ms(101), c);
         assertThat(after.isRecovering()).isFalse();
-        OwnerBook.View view = after.view(KEY, ms(101));
+        OwnerState.View view = after.view(KEY, ms(101));
         assertThat(view.tokens()).isZero();
         assertThat(view.leased()).as("what b may still spend").isEqualTo(cell.lease == null ? -1 : cell.lease.left());
         assertThat(after.view(BucketKey.of(KEY.limit(), "other"), ms(201)).tokens())
@@ -163,7 +163,7 @@ class OwnerBookTest {
 
     @Test
     void aMemberThatDoesNotReportIsCoveredByWaitingAndDeducted() {
-        OwnerBook after = OwnerBook.recover(KEY.partition(), 2, "a", ABC, TIMES, 0);
+        OwnerState after = OwnerState.recover(KEY.partition(), 2, "a", ABC, TIMES, 0);
         ping(after, 0, a, b);
         ping(after, ms(500), a, b);
         assertThat(after.ask(ask(KEY, "a", 1, 0), ms(500))).isEmpty();
@@ -174,20 +174,20 @@ class OwnerBookTest {
 
     @Test
     void anOwnerThatStopsInPeaceHandsOverTokensAndLeases() {
-        OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState before = Fixture.owner(KEY, 0, a, b, c);
         Grant grant = before.ask(ask(KEY, "b", 10, 0), ms(1)).orElseThrow();
         HandoverState carry = before.carry(ms(10)).orElseThrow();
         assertThat(before.ask(ask(KEY, "b", 10, 0), ms(11))).as("stopped").isEmpty();
 
         // Another machine, another clock.
-        OwnerBook after = OwnerBook.resume(carry, 2, "b", ABC, TIMES, ms(700_000), ms(700_000));
+        OwnerState after = OwnerState.resume(carry, 2, "b", ABC, TIMES, ms(700_000), ms(700_000));
         for (NodeLeases node : List.of(a, b, c)) {
             LeaseMessage.Ping ping = after.ping(node.membership().self, ms(700_001));
             after.onPong(node.ping(ping, ms(12)).orElseThrow(), ms(700_001));
         }
-        OwnerBook.View view = after.view(KEY, ms(700_001));
+        OwnerState.View view = after.view(KEY, ms(700_001));
         assertThat(view.tokens()).isBetween(20.0, 20.2);
-        assertThat(view.leases()).extracting(OwnerBook.View.Lease::tokens).containsExactly(10L);
+        assertThat(view.leases()).extracting(OwnerState.View.Lease::tokens).containsExactly(10L);
         assertThat(after.view(BucketKey.of(KEY.limit(), "other"), ms(700_001)).tokens())
                 .isEqualTo(30);
         after.returned(new LeaseMessage.Return(KEY, "b", grant.leaseId(), 4), ms(700_001));
@@ -197,9 +197,9 @@ class OwnerBookTest {
 
     @Test
     void whatSharesMayHaveSpentDuringAHandoverIsTakenOff() {
-        OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState before = Fixture.owner(KEY, 0, a, b, c);
         HandoverState carry = before.carry(ms(10)).orElseThrow();
-        OwnerBook after = OwnerBook.resume(carry, 2, "b", ABC, TIMES, ms(900), ms(900));
+        OwnerState after = OwnerState.resume(carry, 2, "b", ABC, TIMES, ms(900), ms(900));
         ping(after, ms(900), a, b, c);
         assertThat(after.view(KEY, ms(900)).tokens())
                 .as("all shares had gained for 100 ms")
@@ -208,11 +208,11 @@ class OwnerBookTest {
 
     @Test
     void aShareCountsThatWasDroppedForALatePingOfTheOwnerBefore() {
-        OwnerBook before = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState before = Fixture.owner(KEY, 0, a, b, c);
         LeaseMessage.Ping late = before.ping("b", ms(9));
         ping(before, ms(300), a, c);
         HandoverState carry = before.carry(ms(310)).orElseThrow();
-        OwnerBook after = OwnerBook.resume(carry, 2, "c", ABC, TIMES, ms(850), ms(850));
+        OwnerState after = OwnerState.resume(carry, 2, "c", ABC, TIMES, ms(850), ms(850));
         b.ping(late, ms(900));
         ping(after, ms(901), a, b, c);
         assertThat(after.isRecovering()).isFalse();
@@ -223,7 +223,7 @@ class OwnerBookTest {
 
     @Test
     void bucketsThatAreFullAreForgotten() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         owner.ask(ask(KEY, "a", 10, 0), ms(1));
         ping(owner, ms(400), a, b, c);
         owner.forgetIdle(ms(500));
@@ -235,7 +235,7 @@ class OwnerBookTest {
 
     @Test
     void aMemberThatWasRemovedIsDeductedUntilItsShareIsOver() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b, c);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b, c);
         ping(owner, ms(5_000), a, b);
         owner.members(List.of("a", "b"), ms(5_000));
         ping(owner, ms(5_100), a, b);
@@ -249,7 +249,7 @@ class OwnerBookTest {
     void aNewMemberCostsNothingAlsoWhenTheOwnerWasIdle() {
         Pulse pulse = new Pulse("a", TIMES, 0);
         pulse.members(ABC, 0);
-        OwnerBook owner = OwnerBook.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
+        OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         pulse.feed(owner, 0, 0);
         for (long at = 100; at <= 5_000; at += 100) {
             for (String member : ABC) {
@@ -265,7 +265,7 @@ class OwnerBookTest {
     void aMemberThatHasLeftInPeaceIsNotDeducted() {
         Pulse pulse = new Pulse("a", TIMES, 0);
         pulse.members(ABC, 0);
-        OwnerBook owner = OwnerBook.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
+        OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         for (long at = 0; at <= 3_000; at += 100) {
             for (String member : at <= 1_000 ? ABC : List.of("a", "b")) {
                 pulse.onReply(new Pulse.Reply(member, ms(at), at, false, true, member.equals("c")), ms(at + 1));
@@ -280,7 +280,7 @@ class OwnerBookTest {
 
     @Test
     void aNewMemberCostsNothing() {
-        OwnerBook owner = Fixture.owner(KEY, 0, a, b);
+        OwnerState owner = Fixture.owner(KEY, 0, a, b);
         owner.members(ABC, ms(300));
         ping(owner, ms(310), a, b, c);
         assertThat(owner.view(KEY, ms(320)).tokens()).isEqualTo(30);
