@@ -1,9 +1,9 @@
 package io.weir.node.decide.limit;
 
 import io.weir.node.decide.limit.BucketKey.StandingShares;
-import io.weir.node.decide.limit.Owners.MembershipState;
-import io.weir.node.decide.limit.Owners.OwnerWatch;
-import io.weir.node.decide.limit.Owners.OwnerWatch.LastPing;
+import io.weir.node.decide.limit.OwnerTracker.MembershipState;
+import io.weir.node.decide.limit.OwnerTracker.OwnerWatch;
+import io.weir.node.decide.limit.OwnerTracker.OwnerWatch.LastPing;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;

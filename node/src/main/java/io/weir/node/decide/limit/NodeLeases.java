@@ -8,9 +8,9 @@ import io.weir.node.decide.limit.LeaseMessage.Pong;
 import io.weir.node.decide.limit.LeaseMessage.Return;
 import io.weir.node.decide.limit.LimitCell.Lease;
 import io.weir.node.decide.limit.LimitCell.LeaseDemand;
-import io.weir.node.decide.limit.Owners.MembershipState;
-import io.weir.node.decide.limit.Owners.OwnerWatch;
-import io.weir.node.decide.limit.Owners.OwnerWatch.LastPing;
+import io.weir.node.decide.limit.OwnerTracker.MembershipState;
+import io.weir.node.decide.limit.OwnerTracker.OwnerWatch;
+import io.weir.node.decide.limit.OwnerTracker.OwnerWatch.LastPing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's side of all limits: its leases and when to request more. {@link Owners} tracks whether shares are active.
+ * A node's side of all limits: its leases and when to request more. {@link OwnerTracker} tracks whether shares are active.
  * Only the control side may call it, except {@link #table}, {@link LimitCellTable#find} and {@link LimitCell#admit}, which any
  * loop may call.
  */
@@ -47,7 +47,7 @@ public final class NodeLeases {
     private final MembershipState membership;
     private final LimitTimes times;
     private final Runnable wakeUp;
-    private final Owners owners;
+    private final OwnerTracker owners;
     private final ConcurrentHashMap<LimitSpec, LimitCellTable> tables = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<LimitCell> calls = new ConcurrentLinkedQueue<>();
     private final Set<LimitCell> asking = new LinkedHashSet<>();
@@ -62,7 +62,7 @@ public final class NodeLeases {
     public NodeLeases(String self, LimitTimes times, Runnable poke) {
         this.membership = new MembershipState(self, times);
         this.times = times;
-        this.owners = new Owners(membership, times);
+        this.owners = new OwnerTracker(membership, times);
         this.wakeUp = poke;
     }
 

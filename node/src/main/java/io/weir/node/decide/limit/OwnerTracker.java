@@ -3,7 +3,7 @@ package io.weir.node.decide.limit;
 import io.weir.node.decide.limit.LeaseMessage.Held;
 import io.weir.node.decide.limit.LeaseMessage.Ping;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
-import io.weir.node.decide.limit.Owners.OwnerWatch.LastPing;
+import io.weir.node.decide.limit.OwnerTracker.OwnerWatch.LastPing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Tracks pings from all partition owners, which activate and deactivate this node's shares. Control side only, except
  * {@link #lost}.
  */
-final class Owners {
+final class OwnerTracker {
     private final MembershipState membership;
     private final LimitTimes times;
     private final OwnerWatch[] watches = new OwnerWatch[BucketKey.PARTITIONS];
     private Set<String> lastUnion = Set.of();
 
-    Owners(MembershipState standing, LimitTimes times) {
+    OwnerTracker(MembershipState standing, LimitTimes times) {
         this.membership = standing;
         this.times = times;
         for (int i = 0; i < watches.length; i++) {
