@@ -9,8 +9,8 @@ import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.LimitCellTable;
 import io.weir.node.decide.limit.LimitSpec;
 import io.weir.node.decide.limit.LimitTimes;
+import io.weir.node.decide.limit.MemberHeartbeats;
 import io.weir.node.decide.limit.NodeLeases;
-import io.weir.node.decide.limit.Pulse;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.Limiter;
@@ -74,7 +74,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         this.node = new LimitNodeContext(
                 self,
                 times,
-                new Pulse(self, times, System.nanoTime()),
+                new MemberHeartbeats(self, times, System.nanoTime()),
                 new OwnedPartitions(),
                 new ConcurrentHashMap<>(),
                 this::pingSoon);

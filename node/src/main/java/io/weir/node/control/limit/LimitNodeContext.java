@@ -1,7 +1,7 @@
 package io.weir.node.control.limit;
 
 import io.weir.node.decide.limit.LimitTimes;
-import io.weir.node.decide.limit.Pulse;
+import io.weir.node.decide.limit.MemberHeartbeats;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import java.util.Collection;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record LimitNodeContext(
         String self,
         LimitTimes times,
-        Pulse heartbeats,
+        MemberHeartbeats heartbeats,
         OwnedPartitions owned,
         Map<String, ActorRef<LimitDeskMessage>> agents,
         Runnable pingSoon) {

@@ -6,8 +6,8 @@ import io.weir.node.control.shared.SystemActors;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LimitSpec;
+import io.weir.node.decide.limit.MemberHeartbeats;
 import io.weir.node.decide.limit.NodeLeases;
-import io.weir.node.decide.limit.Pulse;
 import io.weir.protocol.cluster.LimitDeskMessage;
 import io.weir.protocol.cluster.LimitDeskMessage.Held;
 import io.weir.protocol.cluster.LimitDeskMessage.Pings;
@@ -107,7 +107,7 @@ final class LimitPinger {
     void ping(ActorRef<LimitDeskMessage> wire) {
         // Reset before reading the partitions, so that later ones request another ping.
         wanted.set(false);
-        Pulse pulse = node.heartbeats();
+        MemberHeartbeats pulse = node.heartbeats();
         // Read before the partitions, so that the ping covers every owner added before this time.
         long now = System.nanoTime();
         boolean fenced = pulse.isFenced(now);
@@ -238,7 +238,7 @@ final class LimitPinger {
         }
         node.heartbeats()
                 .onReply(
-                        new Pulse.Reply(
+                        new MemberHeartbeats.Reply(
                                 pongs.node(),
                                 pongs.pingSent(),
                                 pongs.pongSent(),

@@ -247,13 +247,13 @@ class OwnerStateTest {
     /** Owners learn of answers when they have something to do; a member that joins in between changes nothing. */
     @Test
     void aNewMemberCostsNothingAlsoWhenTheOwnerWasIdle() {
-        Pulse pulse = new Pulse("a", TIMES, 0);
+        MemberHeartbeats pulse = new MemberHeartbeats("a", TIMES, 0);
         pulse.members(ABC, 0);
         OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         pulse.feed(owner, 0, 0);
         for (long at = 100; at <= 5_000; at += 100) {
             for (String member : ABC) {
-                pulse.onReply(new Pulse.Reply(member, ms(at), at, false, true, false), ms(at + 1));
+                pulse.onReply(new MemberHeartbeats.Reply(member, ms(at), at, false, true, false), ms(at + 1));
             }
         }
         pulse.members(List.of("a", "b", "c", "d"), ms(5_001));
@@ -263,12 +263,13 @@ class OwnerStateTest {
 
     @Test
     void aMemberThatHasLeftInPeaceIsNotDeducted() {
-        Pulse pulse = new Pulse("a", TIMES, 0);
+        MemberHeartbeats pulse = new MemberHeartbeats("a", TIMES, 0);
         pulse.members(ABC, 0);
         OwnerState owner = OwnerState.first(KEY.partition(), 1, "a", ABC, TIMES, 0);
         for (long at = 0; at <= 3_000; at += 100) {
             for (String member : at <= 1_000 ? ABC : List.of("a", "b")) {
-                pulse.onReply(new Pulse.Reply(member, ms(at), at, false, true, member.equals("c")), ms(at + 1));
+                pulse.onReply(
+                        new MemberHeartbeats.Reply(member, ms(at), at, false, true, member.equals("c")), ms(at + 1));
             }
             if (at == 1_000) {
                 pulse.members(List.of("a", "b"), ms(at + 2));

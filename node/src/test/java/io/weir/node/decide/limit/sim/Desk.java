@@ -3,7 +3,7 @@ package io.weir.node.decide.limit.sim;
 import io.weir.node.decide.limit.LeaseMessage.Ping;
 import io.weir.node.decide.limit.LeaseMessage.Pong;
 import io.weir.node.decide.limit.LimitTimes;
-import io.weir.node.decide.limit.Pulse;
+import io.weir.node.decide.limit.MemberHeartbeats;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +19,7 @@ final class Desk {
 
     private final World world;
     private final SimNode self;
-    private final Pulse pulse;
+    private final MemberHeartbeats pulse;
     private @Nullable SimNode lastOwner;
     private long lastIncarnation;
     private long stoppedIncarnation;
@@ -50,7 +50,7 @@ final class Desk {
     Desk(World world, SimNode self) {
         this.world = world;
         this.self = self;
-        this.pulse = new Pulse(self.name(), TIMES, self.now());
+        this.pulse = new MemberHeartbeats(self.name(), TIMES, self.now());
     }
 
     void start(SplittableRandom random) {
@@ -106,7 +106,7 @@ final class Desk {
             stoppedNanos = now;
         }
         Optional<Pong> pong = owner == null ? Optional.empty() : hear(pings, owner, now);
-        Pulse.Reply answer = new Pulse.Reply(
+        MemberHeartbeats.Reply answer = new MemberHeartbeats.Reply(
                 self.name(),
                 pings.sent(),
                 now,
@@ -130,7 +130,8 @@ final class Desk {
         return self.book().ping(ping, now);
     }
 
-    private void answered(Pulse.Reply answer, @Nullable OwnerSeat owner, Optional<Pong> pong, boolean report) {
+    private void answered(
+            MemberHeartbeats.Reply answer, @Nullable OwnerSeat owner, Optional<Pong> pong, boolean report) {
         long now = self.now();
         world.trace(self, self, answer);
         if (owner != null && pong.isEmpty()) {
@@ -146,7 +147,7 @@ final class Desk {
         }
     }
 
-    Pulse pulse() {
+    MemberHeartbeats pulse() {
         return pulse;
     }
 

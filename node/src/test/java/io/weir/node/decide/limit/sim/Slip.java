@@ -4,8 +4,8 @@ import io.weir.node.decide.limit.LeaseMessage;
 import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LimitTimes;
+import io.weir.node.decide.limit.MemberHeartbeats;
 import io.weir.node.decide.limit.OwnerState;
-import io.weir.node.decide.limit.Pulse;
 import java.util.Collection;
 import java.util.List;
 
@@ -28,7 +28,7 @@ interface Slip {
     }
 
     /** As an answer to a ping arrives at the node of the owner. */
-    default Pulse.Reply arriving(Pulse.Reply answer) {
+    default MemberHeartbeats.Reply arriving(MemberHeartbeats.Reply answer) {
         return answer;
     }
 

@@ -6,8 +6,8 @@ import io.weir.node.decide.limit.LeaseMessage.Ask;
 import io.weir.node.decide.limit.LeaseMessage.Grant;
 import io.weir.node.decide.limit.LeaseMessage.Return;
 import io.weir.node.decide.limit.LimitTimes;
+import io.weir.node.decide.limit.MemberHeartbeats;
 import io.weir.node.decide.limit.OwnerState;
-import io.weir.node.decide.limit.Pulse;
 import java.util.Collection;
 import java.util.List;
 
@@ -36,8 +36,8 @@ enum Slips implements Slip {
     /** A member counts as heard half a second later than the ping was sent that it answered. */
     AN_OWNER_DEDUCTS_WOKEN_SHARES_LATE {
         @Override
-        public Pulse.Reply arriving(Pulse.Reply answer) {
-            return new Pulse.Reply(
+        public MemberHeartbeats.Reply arriving(MemberHeartbeats.Reply answer) {
+            return new MemberHeartbeats.Reply(
                     answer.node(),
                     answer.pingSent() + LATE,
                     answer.pongSent(),

@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
  * Members' replies to this node's pings. Shared by all its partitions, since one ping covers them all. Written by one
  * thread, read by the partitions.
  */
-public final class Pulse {
+public final class MemberHeartbeats {
     private final String self;
     private final LimitTimes times;
     private final long begunNanos;
@@ -45,7 +45,7 @@ public final class Pulse {
      */
     public record Reply(String node, long pingSent, long pongSent, boolean fenced, boolean member, boolean retired) {}
 
-    public Pulse(String self, LimitTimes times, long nowNanos) {
+    public MemberHeartbeats(String self, LimitTimes times, long nowNanos) {
         this.self = self;
         this.times = times;
         this.begunNanos = nowNanos;
