@@ -9,7 +9,7 @@ import java.util.List;
  */
 public record HandoverState(int partition, long incarnation, List<Aged> timeline, List<Carried> buckets) {
     /** Long enough for any share to have filled. */
-    public static final long LONG = Timeline.LONG_AGO;
+    public static final long LONG = SilenceTimeline.LONG_AGO;
 
     public HandoverState {
         timeline = List.copyOf(timeline);

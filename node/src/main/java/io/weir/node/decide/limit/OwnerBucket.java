@@ -82,7 +82,7 @@ final class OwnerBucket {
     record Decision(long tokens, long pauseNanos) {}
 
     /** An unused bucket: empty when the timeline began and refilled since. */
-    OwnerBucket(BucketKey key, Timeline timeline) {
+    OwnerBucket(BucketKey key, SilenceTimeline timeline) {
         this.key = key;
         this.capacity = key.limit().burst();
         this.settledNanos = timeline.begin();
@@ -116,7 +116,7 @@ final class OwnerBucket {
     }
 
     /** Brings the bucket up to date: deducts for silent members, expires leases and refills. */
-    void settle(Timeline timeline, long nowNanos) {
+    void settle(SilenceTimeline timeline, long nowNanos) {
         for (int i = timeline.indexOf(settledNanos); i < timeline.size(); i++) {
             long end = timeline.end(i, nowNanos);
             if (end - settledNanos < 0) {
@@ -127,7 +127,7 @@ final class OwnerBucket {
         }
     }
 
-    private void refill(Timeline timeline, int segment, long untilNanos) {
+    private void refill(SilenceTimeline timeline, int segment, long untilNanos) {
         for (GrantedLease ending = firstEnding(untilNanos); ending != null; ending = firstEnding(untilNanos)) {
             fill(timeline, segment, ending.endNanos());
             loans.remove(ending);
@@ -146,7 +146,7 @@ final class OwnerBucket {
         return first;
     }
 
-    private void fill(Timeline timeline, int segment, long untilNanos) {
+    private void fill(SilenceTimeline timeline, int segment, long untilNanos) {
         long passed = untilNanos - settledNanos;
         capacity = key.limit().burst() - timeline.held(segment, key, passed > 0 ? untilNanos : settledNanos);
         tokens = Math.min(tokens, capacity);
@@ -291,7 +291,7 @@ final class OwnerBucket {
     }
 
     /** Whether the bucket can be evicted without losing state. Call {@link #settle} first. */
-    boolean isEvictable(Timeline timeline, long nowNanos) {
+    boolean isEvictable(SilenceTimeline timeline, long nowNanos) {
         if (!loans.isEmpty()) {
             return false;
         }

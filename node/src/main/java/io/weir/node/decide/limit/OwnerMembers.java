@@ -174,12 +174,12 @@ final class OwnerMembers {
     }
 
     /** The members that are silent from this moment on. */
-    List<Timeline.Silent> silent(long nowNanos) {
-        List<Timeline.Silent> found = new ArrayList<>();
+    List<SilenceTimeline.Silent> silent(long nowNanos) {
+        List<SilenceTimeline.Silent> found = new ArrayList<>();
         for (MemberWatch watch : watches.values()) {
             if (watch.isSilent(nowNanos)) {
                 silent.add(watch.name());
-                found.add(new Timeline.Silent(watch.name(), watch.knownMembers(), watch.gainsFrom(nowNanos)));
+                found.add(new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainsFrom(nowNanos)));
             } else {
                 silent.remove(watch.name());
             }
@@ -189,10 +189,11 @@ final class OwnerMembers {
     }
 
     /** Members whose share may have been active before they replied to the new owner. */
-    List<Timeline.Silent> notSurelyDormant() {
+    List<SilenceTimeline.Silent> notSurelyDormant() {
         return watches.values().stream()
                 .filter(watch -> watch.wasAwake() || !watch.hasReplied() && !watch.isRetired())
-                .map(watch -> new Timeline.Silent(watch.name(), watch.knownMembers(), watch.gainedFrom(begunNanos)))
+                .map(watch ->
+                        new SilenceTimeline.Silent(watch.name(), watch.knownMembers(), watch.gainedFrom(begunNanos)))
                 .toList();
     }
 
@@ -347,14 +348,14 @@ final class OwnerMembers {
             return awake;
         }
 
-        /** Its share was empty before this; see {@link Timeline.Silent}. */
+        /** Its share was empty before this; see {@link SilenceTimeline.Silent}. */
         long gainsFrom(long nowNanos) {
-            return known ? wakesAfter() - LimitTimes.longer(times.lease()) : nowNanos - Timeline.LONG_AGO;
+            return known ? wakesAfter() - LimitTimes.longer(times.lease()) : nowNanos - SilenceTimeline.LONG_AGO;
         }
 
         /** Like {@link #gainsFrom}, for the time before it replied to an owner that began at {@code begunNanos}. */
         long gainedFrom(long begunNanos) {
-            return begunNanos - (replied && awakeNanos > 0 ? LimitTimes.longer(awakeNanos) : Timeline.LONG_AGO);
+            return begunNanos - (replied && awakeNanos > 0 ? LimitTimes.longer(awakeNanos) : SilenceTimeline.LONG_AGO);
         }
 
         /** When it may start using its share, unless it replies first. */

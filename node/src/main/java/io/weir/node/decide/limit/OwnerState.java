@@ -45,7 +45,7 @@ public final class OwnerState {
     private final List<Reply> pendingMessages = new ArrayList<>();
     private final long begunNanos;
     private final boolean resumed;
-    private Timeline timeline;
+    private SilenceTimeline timeline;
     /** The previous owner had stopped by this time, if it stopped gracefully. */
     private long stoppedNanos;
 
@@ -57,7 +57,12 @@ public final class OwnerState {
     private long nextLease;
 
     private OwnerState(
-            int partition, long incarnation, LimitTimes times, OwnerMembers members, Timeline timeline, long nowNanos) {
+            int partition,
+            long incarnation,
+            LimitTimes times,
+            OwnerMembers members,
+            SilenceTimeline timeline,
+            long nowNanos) {
         this(partition, incarnation, times, members, timeline, nowNanos, false, false);
     }
 
@@ -66,7 +71,7 @@ public final class OwnerState {
             long incarnation,
             LimitTimes times,
             OwnerMembers members,
-            Timeline timeline,
+            SilenceTimeline timeline,
             long nowNanos,
             boolean recovering,
             boolean resumed) {
@@ -86,14 +91,16 @@ public final class OwnerState {
     public static OwnerState first(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
         OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, true);
-        return new OwnerState(partition, incarnation, times, list, new Timeline(nowNanos - FULL_NANOS), nowNanos);
+        return new OwnerState(
+                partition, incarnation, times, list, new SilenceTimeline(nowNanos - FULL_NANOS), nowNanos);
     }
 
     /** After the previous owner crashed: buckets start empty once its leases are known or expired. */
     public static OwnerState recover(
             int partition, long incarnation, String self, Collection<String> members, LimitTimes times, long nowNanos) {
         OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
-        return new OwnerState(partition, incarnation, times, list, new Timeline(nowNanos), nowNanos, true, false);
+        return new OwnerState(
+                partition, incarnation, times, list, new SilenceTimeline(nowNanos), nowNanos, true, false);
     }
 
     /**
@@ -110,7 +117,7 @@ public final class OwnerState {
             long stoppedNanos,
             long nowNanos) {
         OwnerMembers list = new OwnerMembers(self, members, times, nowNanos, false);
-        Timeline timeline = Timeline.of(carry.timeline(), stoppedNanos);
+        SilenceTimeline timeline = SilenceTimeline.of(carry.timeline(), stoppedNanos);
         OwnerState book = new OwnerState(carry.partition(), incarnation, times, list, timeline, nowNanos, true, true);
         book.stoppedNanos = stoppedNanos;
         carry.buckets().forEach(bucket -> book.buckets.put(bucket.key(), new OwnerBucket(bucket, stoppedNanos)));
@@ -372,7 +379,7 @@ public final class OwnerState {
         if (resumed) {
             timeline.change(stoppedNanos, members.notSurelyDormant());
         } else {
-            timeline = new Timeline(nowNanos);
+            timeline = new SilenceTimeline(nowNanos);
             buckets.values().forEach(bucket -> bucket.beginAt(nowNanos));
         }
         timeline.change(nowNanos, members.silent(nowNanos));

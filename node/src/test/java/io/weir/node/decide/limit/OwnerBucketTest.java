@@ -14,12 +14,12 @@ class OwnerBucketTest {
     private static final BucketKey KEY = BucketKey.of(Fixture.limit(100, 30), "k");
     private static final long LEASE = ms(500);
 
-    private final Timeline full = new Timeline(-ms(3_600_000));
+    private final SilenceTimeline full = new SilenceTimeline(-ms(3_600_000));
 
     @Test
     void anUntouchedBucketIsFullAndNeverHoldsMoreThanItsBurst() {
         assertThat(settled(full, 0).tokens()).isEqualTo(30);
-        assertThat(settled(new Timeline(0), ms(100)).tokens()).isEqualTo(10);
+        assertThat(settled(new SilenceTimeline(0), ms(100)).tokens()).isEqualTo(10);
     }
 
     @Test
@@ -86,8 +86,8 @@ class OwnerBucketTest {
 
     @Test
     void silentMembersAreTakenOffCapacityAndRateFromTheirVeryMoment() {
-        Timeline timeline = new Timeline(-ms(3_600_000));
-        timeline.change(0, List.of(new Timeline.Silent("c", Set.of("a", "b", "c"), -Timeline.LONG_AGO)));
+        SilenceTimeline timeline = new SilenceTimeline(-ms(3_600_000));
+        timeline.change(0, List.of(new SilenceTimeline.Silent("c", Set.of("a", "b", "c"), -SilenceTimeline.LONG_AGO)));
         OwnerBucket bucket = settled(timeline, ms(1000));
         assertThat(bucket.tokens()).as("30 less a third").isCloseTo(20, within());
         bucket.take("a", 20, ms(1000));
@@ -131,7 +131,7 @@ class OwnerBucketTest {
         return org.assertj.core.data.Offset.offset(0.01);
     }
 
-    private static OwnerBucket settled(Timeline timeline, long now) {
+    private static OwnerBucket settled(SilenceTimeline timeline, long now) {
         OwnerBucket bucket = new OwnerBucket(KEY, timeline);
         bucket.settle(timeline, now);
         return bucket;

@@ -9,7 +9,7 @@ import java.util.List;
  * The history of silent members since the owner began serving. Lets buckets, even unused ones, be settled lazily. A
  * bucket is empty at the start of its timeline.
  */
-final class Timeline {
+final class SilenceTimeline {
     /** Beyond this the oldest segments are dropped, and buckets that need them start empty after them. */
     private static final int MAX = 256;
 
@@ -30,13 +30,13 @@ final class Timeline {
 
     private final List<Segment> segments = new ArrayList<>();
 
-    Timeline(long beginNanos) {
+    SilenceTimeline(long beginNanos) {
         segments.add(new Segment(beginNanos, List.of()));
     }
 
     /** Rebases a former owner's timeline, so that its handover time becomes {@code nowNanos}. */
-    static Timeline of(List<HandoverState.Aged> aged, long nowNanos) {
-        Timeline timeline = new Timeline(nowNanos);
+    static SilenceTimeline of(List<HandoverState.Aged> aged, long nowNanos) {
+        SilenceTimeline timeline = new SilenceTimeline(nowNanos);
         timeline.segments.clear();
         aged.forEach(segment -> timeline.segments.add(new Segment(
                 nowNanos - segment.ageNanos(),
