@@ -3,7 +3,7 @@ package io.weir.node.dataplane.accept;
 import io.netty.channel.Channel;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.node.dataplane.exchange.ListenerState;
-import io.weir.node.decide.protect.Pace;
+import io.weir.node.decide.protect.GcraRate;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import java.net.InetAddress;
 import java.util.concurrent.ConcurrentHashMap;
@@ -147,7 +147,7 @@ final class AddressTable {
         }
 
         /** Whether the rate allows another connection now. If so, it is counted. */
-        boolean tryAcquire(Pace pace, long now) {
+        boolean tryAcquire(GcraRate pace, long now) {
             long before = fullAt.get();
             while (pace.admits(before, now)) {
                 if (fullAt.compareAndSet(before, pace.after(before, now))) {
@@ -206,7 +206,7 @@ final class AddressTable {
             if (entry == ClientAddressState.Entry.FULL) {
                 return ConnectionRefusal.CONNECTIONS_PER_ADDRESS;
             }
-            Pace pace = gate.pace();
+            GcraRate pace = gate.pace();
             if (pace != null && !trusted && !visitor.tryAcquire(pace, now)) {
                 addresses.leave(visitor, now);
                 return ConnectionRefusal.NEW_CONNECTIONS_PER_ADDRESS;

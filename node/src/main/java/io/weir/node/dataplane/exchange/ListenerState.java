@@ -4,7 +4,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.config.model.Listener.ListenerTls;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
-import io.weir.node.decide.protect.Pace;
+import io.weir.node.decide.protect.GcraRate;
 import io.weir.node.state.RoutePlan;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -32,7 +32,7 @@ public final class ListenerState {
             int streams,
             List<String> protocols,
             PerAddress perAddress,
-            @Nullable Pace pace,
+            @Nullable GcraRate pace,
             long headNanos,
             long idleNanos,
             long bodyNanos,
@@ -51,7 +51,7 @@ public final class ListenerState {
                     listener.limits().streams(),
                     listener.tls().map(ListenerTls::protocols).orElse(listener.protocols()),
                     perAddress,
-                    perAddress.newPerSecond() == 0 ? null : Pace.of(perAddress.newPerSecond(), perAddress.burst()),
+                    perAddress.newPerSecond() == 0 ? null : GcraRate.of(perAddress.newPerSecond(), perAddress.burst()),
                     listener.timeouts().head().toNanos(),
                     listener.timeouts().idle().toNanos(),
                     listener.timeouts().body().toNanos(),
@@ -95,7 +95,7 @@ public final class ListenerState {
     }
 
     /** The connection rate limit per address; null if unlimited. */
-    public @Nullable Pace pace() {
+    public @Nullable GcraRate pace() {
         return settings.pace;
     }
 

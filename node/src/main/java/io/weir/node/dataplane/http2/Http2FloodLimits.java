@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
-import io.weir.node.decide.protect.Pace;
+import io.weir.node.decide.protect.GcraRate;
 
 /**
  * Per-connection limits on unproductive client activity (RFC 9113 §10.5). Each kind has a rate and burst far above what
@@ -14,10 +14,10 @@ import io.weir.node.decide.protect.Pace;
  */
 final class Http2FloodLimits {
     /** PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA and the like. */
-    private static final Pace OVERHEAD = Pace.of(1_000, 10_000);
+    private static final GcraRate OVERHEAD = GcraRate.of(1_000, 10_000);
 
     /** Streams wasted by the client: reset before the response, malformed, or over the limit. */
-    private static final Pace RESETS = Pace.of(33, 200);
+    private static final GcraRate RESETS = GcraRate.of(33, 200);
 
     /** Overhead frames allowed per data frame, for window updates and round-trip probes. */
     private static final int CREDIT = 4;

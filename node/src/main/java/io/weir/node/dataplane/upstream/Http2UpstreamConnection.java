@@ -5,7 +5,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
-import io.weir.node.decide.protect.Pace;
+import io.weir.node.decide.protect.GcraRate;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ final class Http2UpstreamConnection {
      * The rate and burst of stream resets before the connection is replaced. Endpoints treat more as an attack
      * (CVE-2023-44487), even if many separate clients disconnected.
      */
-    private static final Pace RESETS = Pace.of(20, 100);
+    private static final GcraRate RESETS = GcraRate.of(20, 100);
 
     /** Completed responses that offset one reset. */
     private static final int COMPLETED_PER_RESET = 4;

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.accept;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.dataplane.accept.AddressTable.ClientAddressState;
-import io.weir.node.decide.protect.Pace;
+import io.weir.node.decide.protect.GcraRate;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ final class AddressTableTest {
     @Test
     void howLatelyItCameIsRemembered() {
         AddressTable table = new AddressTable();
-        Pace pace = new Pace(100, 2);
+        GcraRate pace = new GcraRate(100, 2);
         ClientAddressState visitor = enter(table, "10.0.0.1", 0);
         assertThat(visitor.tryAcquire(pace, 0)).isTrue();
         assertThat(visitor.tryAcquire(pace, 0)).isTrue();

@@ -7,10 +7,10 @@ package io.weir.node.decide.protect;
  * @param intervalNanos the time between events at the sustained rate
  * @param burst at least 1; its product with the interval must fit in a long
  */
-public record Pace(long intervalNanos, int burst) {
+public record GcraRate(long intervalNanos, int burst) {
     /** @param perSecond above 0 */
-    public static Pace of(double perSecond, int burst) {
-        return new Pace(Math.max(1, (long) (1e9 / perSecond)), burst);
+    public static GcraRate of(double perSecond, int burst) {
+        return new GcraRate(Math.max(1, (long) (1e9 / perSecond)), burst);
     }
 
     /** Whether another event is allowed now. */

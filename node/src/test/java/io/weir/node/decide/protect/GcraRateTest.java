@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class PaceTest {
+final class GcraRateTest {
     private static final long SECOND = 1_000_000_000L;
 
     /** What a bucket of tokens would say, exactly, with a token every so many nanoseconds. */
@@ -18,7 +18,7 @@ final class PaceTest {
         for (int round = 0; round < 200; round++) {
             long interval = 1L + random.nextInt(1000);
             int burst = 1 + random.nextInt(5);
-            Pace pace = new Pace(interval, burst);
+            GcraRate pace = new GcraRate(interval, burst);
             long now = random.nextLong();
             long fullAt = now;
             long level = interval * burst; // in nanoseconds' worth of tokens
@@ -38,7 +38,7 @@ final class PaceTest {
     @ParameterizedTest
     @ValueSource(longs = {0, -5, Long.MAX_VALUE - 5, Long.MIN_VALUE})
     void clocksMayStartAnywhere(long start) {
-        Pace pace = Pace.of(2, 3);
+        GcraRate pace = GcraRate.of(2, 3);
         long fullAt = start;
         for (int i = 0; i < 3; i++) {
             assertThat(pace.admits(fullAt, start)).isTrue();
