@@ -13,7 +13,7 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeaderReader;
-import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyReading;
+import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyParseResult;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,11 +60,11 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
         }
         held = held == null ? in : DirectBuffers.join(held, in);
         int count = Math.min(held.readableBytes(), ProxyHeaderReader.MAX_BYTES);
-        ProxyReading reading = ProxyHeaderReader.read(ByteBufUtil.getBytes(held, held.readerIndex(), count));
-        if (reading instanceof ProxyReading.Complete complete) {
+        ProxyParseResult reading = ProxyHeaderReader.read(ByteBufUtil.getBytes(held, held.readerIndex(), count));
+        if (reading instanceof ProxyParseResult.Complete complete) {
             held.skipBytes(complete.length());
             take(own, complete.header());
-        } else if (reading == ProxyReading.Other.MALFORMED) {
+        } else if (reading == ProxyParseResult.Other.MALFORMED) {
             refuse(own, ConnectionRefusal.PROXY_PROTOCOL);
         }
     }

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record ProxyHeader(byte[] source, int sourcePort, byte[] destination, int destinationPort) {
     /** A connection made by the proxy itself. */
-    static final ProxyHeader OWN = new ProxyHeader(new byte[0], 0, new byte[0], 0);
+    static final ProxyHeader LOCAL = new ProxyHeader(new byte[0], 0, new byte[0], 0);
 
     /** Whether it names a client. */
     public boolean namesClient() {
@@ -32,8 +32,8 @@ public record ProxyHeader(byte[] source, int sourcePort, byte[] destination, int
 
         /** Version 1, a line. */
         public static byte[] line(ProxyHeader header) {
-            byte[] source = even(header.source(), header.destination());
-            byte[] destination = even(header.destination(), header.source());
+            byte[] source = toCommonFamily(header.source(), header.destination());
+            byte[] destination = toCommonFamily(header.destination(), header.source());
             String text = "PROXY " + (source.length == V4 ? "TCP4" : "TCP6") + ' ' + text(source) + ' '
                     + text(destination) + ' ' + header.sourcePort() + ' ' + header.destinationPort() + "\r\n";
             return text.getBytes(StandardCharsets.US_ASCII);
@@ -45,8 +45,8 @@ public record ProxyHeader(byte[] source, int sourcePort, byte[] destination, int
          * @param name the client's SNI name; empty if none
          */
         public static byte[] binary(ProxyHeader header, String name) {
-            byte[] source = even(header.source(), header.destination());
-            byte[] destination = even(header.destination(), header.source());
+            byte[] source = toCommonFamily(header.source(), header.destination());
+            byte[] destination = toCommonFamily(header.destination(), header.source());
             byte[] authority = name.length() > MAX_AUTHORITY ? new byte[0] : name.getBytes(StandardCharsets.UTF_8);
             int extra = authority.length == 0 ? 0 : 3 + authority.length;
             int size = 2 * source.length + 4 + extra;
@@ -64,7 +64,7 @@ public record ProxyHeader(byte[] source, int sourcePort, byte[] destination, int
         }
 
         /** Maps an IPv4 address to IPv6 if the other is IPv6 (RFC 4291 §2.5.5.2). */
-        private static byte[] even(byte[] address, byte[] other) {
+        private static byte[] toCommonFamily(byte[] address, byte[] other) {
             if (address.length >= other.length) {
                 return address;
             }

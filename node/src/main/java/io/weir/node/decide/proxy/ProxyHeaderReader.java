@@ -33,14 +33,14 @@ public final class ProxyHeaderReader {
     private ProxyHeaderReader() {}
 
     /** @param received all bytes so far; any after the header are ignored */
-    public static ProxyReading read(byte[] received) {
+    public static ProxyParseResult read(byte[] received) {
         if (begins(received, LINE)) {
             return line(received);
         }
         if (!begins(received, SIGNATURE)) {
-            return ProxyReading.Other.MALFORMED;
+            return ProxyParseResult.Other.MALFORMED;
         }
-        return received.length < FIXED ? ProxyReading.Other.MORE : binary(received);
+        return received.length < FIXED ? ProxyParseResult.Other.MORE : binary(received);
     }
 
     /** Compares only the bytes received so far. */
@@ -49,39 +49,40 @@ public final class ProxyHeaderReader {
         return Arrays.equals(received, 0, count, with, 0, count);
     }
 
-    private static ProxyReading line(byte[] received) {
+    private static ProxyParseResult line(byte[] received) {
         int most = Math.min(received.length, MAX_LINE_LENGTH);
         for (int i = 0; i < most; i++) {
             if (received[i] == '\r') {
                 if (i + 1 == received.length) {
-                    return ProxyReading.Other.MORE;
+                    return ProxyParseResult.Other.MORE;
                 }
                 return i + 1 < MAX_LINE_LENGTH && received[i + 1] == '\n'
                         ? line(new String(received, 0, i, StandardCharsets.US_ASCII), i + 2)
-                        : ProxyReading.Other.MALFORMED;
+                        : ProxyParseResult.Other.MALFORMED;
             }
             if (received[i] < 0x20 || received[i] > 0x7e) {
-                return ProxyReading.Other.MALFORMED;
+                return ProxyParseResult.Other.MALFORMED;
             }
         }
-        return received.length < MAX_LINE_LENGTH ? ProxyReading.Other.MORE : ProxyReading.Other.MALFORMED;
+        return received.length < MAX_LINE_LENGTH ? ProxyParseResult.Other.MORE : ProxyParseResult.Other.MALFORMED;
     }
 
-    private static ProxyReading line(String text, int length) {
+    private static ProxyParseResult line(String text, int length) {
         if (text.equals("PROXY UNKNOWN") || text.startsWith("PROXY UNKNOWN ")) {
-            return new ProxyReading.Complete(ProxyHeader.OWN, length);
+            return new ProxyParseResult.Complete(ProxyHeader.LOCAL, length);
         }
         String[] words = text.split(" ", -1);
         if (words.length != 6) {
-            return ProxyReading.Other.MALFORMED;
+            return ProxyParseResult.Other.MALFORMED;
         }
         byte[] source = address(words[1], words[2]);
         byte[] destination = address(words[1], words[3]);
         int sourcePort = IpAddress.number(words[4], 65_535);
         int destinationPort = IpAddress.number(words[5], 65_535);
         return source == null || destination == null || sourcePort < 0 || destinationPort < 0
-                ? ProxyReading.Other.MALFORMED
-                : new ProxyReading.Complete(new ProxyHeader(source, sourcePort, destination, destinationPort), length);
+                ? ProxyParseResult.Other.MALFORMED
+                : new ProxyParseResult.Complete(
+                        new ProxyHeader(source, sourcePort, destination, destinationPort), length);
     }
 
     private static byte @Nullable [] address(String family, String text) {
@@ -92,26 +93,27 @@ public final class ProxyHeaderReader {
         };
     }
 
-    private static ProxyReading binary(byte[] received) {
+    private static ProxyParseResult binary(byte[] received) {
         int command = received[12] & 0xff;
         int family = received[13] & 0xff;
         int length = FIXED + number(received, 14);
         int addresses = command == PROXIED ? addressBytes(family) : 0;
         if (command != OWN && command != PROXIED || addresses < 0 || length > MAX_BYTES) {
-            return ProxyReading.Other.MALFORMED;
+            return ProxyParseResult.Other.MALFORMED;
         }
         if (length < FIXED + addresses) {
-            return ProxyReading.Other.MALFORMED;
+            return ProxyParseResult.Other.MALFORMED;
         }
         if (received.length < length) {
-            return ProxyReading.Other.MORE;
+            return ProxyParseResult.Other.MORE;
         }
         byte[] header = Arrays.copyOf(received, length);
-        if (command == PROXIED && family != UNSPECIFIED && !extrasAreGood(header, FIXED + addresses)) {
-            return ProxyReading.Other.MALFORMED;
+        if (command == PROXIED && family != UNSPECIFIED && !areTlvsValid(header, FIXED + addresses)) {
+            return ProxyParseResult.Other.MALFORMED;
         }
         boolean named = command == PROXIED && (family == TCP4 || family == TCP6);
-        return new ProxyReading.Complete(named ? named(header, family == TCP4 ? 4 : 16) : ProxyHeader.OWN, length);
+        return new ProxyParseResult.Complete(
+                named ? named(header, family == TCP4 ? 4 : 16) : ProxyHeader.LOCAL, length);
     }
 
     /** Negative if the family is not a stream transport. */
@@ -135,14 +137,14 @@ public final class ProxyHeaderReader {
     }
 
     /** Validates the TLVs after the addresses, including any checksum (§2.2.3 of the specification). */
-    private static boolean extrasAreGood(byte[] header, int start) {
+    private static boolean areTlvsValid(byte[] header, int start) {
         int at = start;
         while (at < header.length) {
             if (at + 3 > header.length || at + 3 + number(header, at + 1) > header.length) {
                 return false;
             }
             int size = number(header, at + 1);
-            if (header[at] == CHECKSUM && (size != 4 || !sumIsRight(header, at + 3))) {
+            if (header[at] == CHECKSUM && (size != 4 || !isChecksumValid(header, at + 3))) {
                 return false;
             }
             at += 3 + size;
@@ -150,7 +152,7 @@ public final class ProxyHeaderReader {
         return true;
     }
 
-    private static boolean sumIsRight(byte[] header, int at) {
+    private static boolean isChecksumValid(byte[] header, int at) {
         CRC32C sum = new CRC32C();
         sum.update(header, 0, at);
         sum.update(new byte[4]);
@@ -164,12 +166,12 @@ public final class ProxyHeaderReader {
     }
 
     /** The result of parsing a header. */
-    public sealed interface ProxyReading {
+    public sealed interface ProxyParseResult {
         /** @param length the header size in bytes; the rest is connection data */
-        record Complete(ProxyHeader header, int length) implements ProxyReading {}
+        record Complete(ProxyHeader header, int length) implements ProxyParseResult {}
 
         /** Results without a header. */
-        enum Other implements ProxyReading {
+        enum Other implements ProxyParseResult {
             /** More bytes are needed. */
             MORE,
             /** The header is missing or invalid. */

@@ -3,7 +3,7 @@ package io.weir.node.decide.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.proxy.ProxyHeader.ProxyHeaderWriter;
-import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyReading;
+import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyParseResult;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -29,8 +29,8 @@ class ProxyHeaderTest {
         return HexFormat.of().parseHex(text.replace(" ", ""));
     }
 
-    private static String shown(ProxyReading reading) throws UnknownHostException {
-        if (!(reading instanceof ProxyReading.Complete complete)) {
+    private static String shown(ProxyParseResult reading) throws UnknownHostException {
+        if (!(reading instanceof ProxyParseResult.Complete complete)) {
             return reading.toString();
         }
         ProxyHeader header = complete.header();
@@ -76,7 +76,7 @@ class ProxyHeaderTest {
     void aLineIsReadStrictly(String line, String expected, String reason) throws UnknownHostException {
         byte[] bytes = ascii(line + "\r\nGET / HTTP/1.1\r\n");
         assertThat(shown(ProxyHeaderReader.read(bytes))).as(reason).isEqualTo(expected);
-        if (ProxyHeaderReader.read(bytes) instanceof ProxyReading.Complete complete) {
+        if (ProxyHeaderReader.read(bytes) instanceof ProxyParseResult.Complete complete) {
             assertThat(complete.length()).isEqualTo(line.length() + 2);
         }
     }
@@ -105,7 +105,7 @@ class ProxyHeaderTest {
         byte[] header = hex(SIGNATURE + rest);
         assertThat(shown(ProxyHeaderReader.read(header))).as(reason).isEqualTo(expected);
         byte[] more = Arrays.copyOf(header, header.length + 5);
-        if (ProxyHeaderReader.read(more) instanceof ProxyReading.Complete complete) {
+        if (ProxyHeaderReader.read(more) instanceof ProxyParseResult.Complete complete) {
             assertThat(complete.length()).isEqualTo(header.length);
         }
     }
@@ -122,16 +122,16 @@ class ProxyHeaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"GET / HTTP/1.1\r\n", "\u0016\u0003\u0001", "PROXZ", "\r\n\r\n\0\r\nQUIT\r", "proxy "})
     void otherBytesAreMalformedAtOnce(String start) {
-        assertThat(ProxyHeaderReader.read(ascii(start))).isEqualTo(ProxyReading.Other.MALFORMED);
+        assertThat(ProxyHeaderReader.read(ascii(start))).isEqualTo(ProxyParseResult.Other.MALFORMED);
     }
 
     @Test
     void aLineThatDoesNotEndIsMalformed() {
         byte[] bytes = ascii("PROXY UNKNOWN " + "x".repeat(200));
-        assertThat(ProxyHeaderReader.read(Arrays.copyOf(bytes, 106))).isEqualTo(ProxyReading.Other.MORE);
-        assertThat(ProxyHeaderReader.read(Arrays.copyOf(bytes, 107))).isEqualTo(ProxyReading.Other.MALFORMED);
-        assertThat(ProxyHeaderReader.read(ascii("PROXY UNKNOWN\rX"))).isEqualTo(ProxyReading.Other.MALFORMED);
-        assertThat(ProxyHeaderReader.read(ascii("PROXY UNKNOWN\n"))).isEqualTo(ProxyReading.Other.MALFORMED);
+        assertThat(ProxyHeaderReader.read(Arrays.copyOf(bytes, 106))).isEqualTo(ProxyParseResult.Other.MORE);
+        assertThat(ProxyHeaderReader.read(Arrays.copyOf(bytes, 107))).isEqualTo(ProxyParseResult.Other.MALFORMED);
+        assertThat(ProxyHeaderReader.read(ascii("PROXY UNKNOWN\rX"))).isEqualTo(ProxyParseResult.Other.MALFORMED);
+        assertThat(ProxyHeaderReader.read(ascii("PROXY UNKNOWN\n"))).isEqualTo(ProxyParseResult.Other.MALFORMED);
     }
 
     /** However it is cut, a header is read as if it had come at once; and whatever comes, reading ends. */
@@ -146,11 +146,11 @@ class ProxyHeaderTest {
                     : ProxyHeaderWriter.binary(header, random.nextBoolean() ? "" : "db.example.com");
             assertThat(ProxyHeaderReader.read(Arrays.copyOf(written, random.nextInt(written.length))))
                     .as("seed %s", seed)
-                    .isEqualTo(ProxyReading.Other.MORE);
+                    .isEqualTo(ProxyParseResult.Other.MORE);
             byte[] more = Arrays.copyOf(written, written.length + random.nextInt(9));
             assertThat(ProxyHeaderReader.read(more))
                     .as("seed %s", seed)
-                    .isInstanceOfSatisfying(ProxyReading.Complete.class, complete -> {
+                    .isInstanceOfSatisfying(ProxyParseResult.Complete.class, complete -> {
                         assertThat(complete.length()).isEqualTo(written.length);
                         assertThat(complete.header().source()).isEqualTo(header.source());
                         assertThat(complete.header().destination()).isEqualTo(header.destination());
