@@ -5,8 +5,8 @@ import io.weir.node.dataplane.fields.HeaderListReader;
 import io.weir.node.dataplane.fields.HeaderListWriter;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamPools;
-import io.weir.node.decide.retry.Retries;
 import io.weir.node.decide.retry.RetryBudget;
+import io.weir.node.decide.retry.RetryRules;
 import io.weir.node.state.Certificates;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.UpstreamPlan;
@@ -98,7 +98,7 @@ public final class LoopExchanges {
     }
 
     /** The upstream's retry policy. */
-    public Retries retries(UpstreamPlan plan) {
+    public RetryRules retries(UpstreamPlan plan) {
         return upstreamState(plan).retries;
     }
 
@@ -318,7 +318,7 @@ public final class LoopExchanges {
         final RetryBudget budget = new RetryBudget();
         int active;
         UpstreamPlan plan;
-        Retries retries;
+        RetryRules retries;
         long connectNanos;
         long responseNanos;
         long idleNanos;
@@ -327,13 +327,13 @@ public final class LoopExchanges {
 
         UpstreamState(UpstreamPlan plan) {
             this.plan = plan;
-            this.retries = new Retries(plan.model().retry());
+            this.retries = new RetryRules(plan.model().retry());
             update(plan);
         }
 
         void update(UpstreamPlan newPlan) {
             plan = newPlan;
-            retries = new Retries(newPlan.model().retry());
+            retries = new RetryRules(newPlan.model().retry());
             UpstreamTimeouts timeouts = newPlan.model().timeouts();
             connectNanos = timeouts.connect().toNanos();
             responseNanos = timeouts.response().toNanos();

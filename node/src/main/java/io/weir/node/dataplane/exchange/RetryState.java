@@ -4,7 +4,7 @@ import io.weir.config.model.Upstream.Retry;
 import io.weir.node.dataplane.exchange.LoopExchanges.UpstreamState;
 import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
-import io.weir.node.decide.retry.Retries;
+import io.weir.node.decide.retry.RetryRules;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.grpc.GrpcCode;
@@ -145,7 +145,7 @@ final class RetryState {
         return millis >= 0 && pushbackNanos <= upstreamState().responseNanos;
     }
 
-    private Retries retries() {
+    private RetryRules retries() {
         return upstreamState().retries;
     }
 

@@ -20,7 +20,7 @@ import io.weir.node.dataplane.tls.TlsFailure;
 import io.weir.node.dataplane.upstream.Handshakes;
 import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeader.ProxyHeaderWriter;
-import io.weir.node.decide.retry.Retries;
+import io.weir.node.decide.retry.RetryRules;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
@@ -37,7 +37,7 @@ final class TcpAttempts {
     private final UpstreamPlan upstream;
     private final byte[] client;
     private final byte[] header;
-    private final Retries retries;
+    private final RetryRules retries;
     private @Nullable Attempt current;
     private @Nullable EndpointPlan endpoint;
     private TcpEnd reason = TcpEnd.NO_ENDPOINT;

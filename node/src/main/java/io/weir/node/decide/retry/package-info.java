@@ -1,4 +1,4 @@
-/** Retry decisions and budgets. Pure. Start with {@code Retries}. */
+/** Retry decisions and budgets. Pure. Start with {@code RetryRules}. */
 @NullMarked
 package io.weir.node.decide.retry;
 

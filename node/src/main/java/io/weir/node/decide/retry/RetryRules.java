@@ -11,7 +11,7 @@ import io.weir.protocol.http.Method;
  * is idempotent (RFC 9110 §9.2.2); this includes every failure status. The caller checks the {@link RetryBudget} last,
  * so that a retry denied for another reason uses no budget.
  */
-public final class Retries {
+public final class RetryRules {
     private static final int FIRST_STATUS = 400;
     private static final int LAST_STATUS = 599;
 
@@ -22,7 +22,7 @@ public final class Retries {
     private final boolean[] onCode = new boolean[GrpcCode.values().length];
     private final boolean[] onStatus = new boolean[LAST_STATUS - FIRST_STATUS + 1];
 
-    public Retries(Retry settings) {
+    public RetryRules(Retry settings) {
         attempts = settings.attempts();
         onConnectFailure = settings.on().contains(Retry.Condition.CONNECT_FAILURE);
         onReset = settings.on().contains(Retry.Condition.RESET);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.model.Upstream.Retry;
 import io.weir.config.model.Upstream.Retry.Condition;
-import io.weir.node.decide.retry.Retries.RetryDecision;
+import io.weir.node.decide.retry.RetryRules.RetryDecision;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.Method;
 import java.util.EnumSet;
@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-final class RetriesTest {
-    private static final Retries ALL =
-            new Retries(new Retry(2, EnumSet.allOf(Condition.class), Set.of(503), Set.of(GrpcCode.UNAVAILABLE), 20));
+final class RetryRulesTest {
+    private static final RetryRules ALL =
+            new RetryRules(new Retry(2, EnumSet.allOf(Condition.class), Set.of(503), Set.of(GrpcCode.UNAVAILABLE), 20));
 
     @ParameterizedTest(name = "{0} of {1}, attempt {2}, sent {3}, replayable {4}, answer {5}: {6}, as {7}")
     @CsvSource({
@@ -85,14 +85,15 @@ final class RetriesTest {
     @ParameterizedTest
     @EnumSource(Condition.class)
     void whatTheSettingsDoNotNameIsNotRetried(Condition failure) {
-        Retries others = new Retries(new Retry(2, EnumSet.complementOf(EnumSet.of(failure)), Set.of(), Set.of(), 20));
+        RetryRules others =
+                new RetryRules(new Retry(2, EnumSet.complementOf(EnumSet.of(failure)), Set.of(), Set.of(), 20));
         assertThat(others.afterFailure(failure, Method.GET, 1, false, true, false))
                 .isEqualTo(RetryDecision.NOT_CONFIGURED);
     }
 
     @Test
     void noFurtherAttemptsMeanNoRetryEvenOfWhatIsSafe() {
-        Retries none = new Retries(new Retry(0, Set.of(Condition.CONNECT_FAILURE), Set.of(), Set.of(), 20));
+        RetryRules none = new RetryRules(new Retry(0, Set.of(Condition.CONNECT_FAILURE), Set.of(), Set.of(), 20));
         assertThat(none.afterFailure(Condition.CONNECT_FAILURE, Method.GET, 1, false, true, false))
                 .isEqualTo(RetryDecision.NO_ATTEMPTS_LEFT);
     }
