@@ -6,7 +6,7 @@ package io.weir.node.decide.retry;
  */
 public final class RetryBudget {
     /** Retries always allowed, since a share of few exchanges would round to zero. */
-    public static final int ALWAYS = 3;
+    public static final int MIN_RETRIES = 3;
 
     private int running;
 
@@ -18,7 +18,7 @@ public final class RetryBudget {
      * @return whether the budget allowed it
      */
     public boolean acquire(int budgetPercent, int active) {
-        long allowed = Math.max(ALWAYS, (long) active * budgetPercent / 100);
+        long allowed = Math.max(MIN_RETRIES, (long) active * budgetPercent / 100);
         if (running >= allowed) {
             return false;
         }

@@ -69,7 +69,7 @@ final class RetryBudgetTest {
             int percent = random.nextInt(101);
             int before = budget.running();
             if (random.nextInt(3) > 0) {
-                boolean expected = before < Math.max(RetryBudget.ALWAYS, active * percent / 100);
+                boolean expected = before < Math.max(RetryBudget.MIN_RETRIES, active * percent / 100);
                 assertThat(budget.acquire(percent, active))
                         .as("seed %s, step %s", seed, step)
                         .isEqualTo(expected);
@@ -81,7 +81,7 @@ final class RetryBudgetTest {
 
     private static RetryBudget full() {
         RetryBudget budget = new RetryBudget();
-        for (int i = 0; i < RetryBudget.ALWAYS; i++) {
+        for (int i = 0; i < RetryBudget.MIN_RETRIES; i++) {
             assertThat(budget.acquire(20, 1)).isTrue();
         }
         return budget;
