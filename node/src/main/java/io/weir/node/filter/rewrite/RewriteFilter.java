@@ -8,7 +8,7 @@ import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.CompiledTemplate;
 import io.weir.policy.api.support.CompiledTemplate.EncodingContext;
 import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
-import io.weir.policy.api.support.Escapes;
+import io.weir.policy.api.support.TemplateEscapes;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.value.QueryEdits;
@@ -91,7 +91,7 @@ public final class RewriteFilter implements Filter {
             return exchange.request().path();
         }
         String filled = path.get().path(exchange);
-        if (!Escapes.isSafePath(filled)) {
+        if (!TemplateEscapes.isSafePath(filled)) {
             throw TemplateValueException.ofPath();
         }
         return filled;

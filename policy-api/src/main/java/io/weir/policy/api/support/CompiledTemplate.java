@@ -190,16 +190,16 @@ public final class CompiledTemplate {
         String encode(Variable.Kind kind, String value) {
             return switch (this) {
                 case QUERY -> value;
-                case TEXT -> Escapes.text(value);
-                case FIELD -> Escapes.field(value);
+                case TEXT -> TemplateEscapes.text(value);
+                case FIELD -> TemplateEscapes.field(value);
                 case SEGMENT -> kind == Variable.Kind.PATH_REST ? value : percent(value);
-                case URL -> isUrl(kind) ? Escapes.field(value) : percent(value);
+                case URL -> isUrl(kind) ? TemplateEscapes.field(value) : percent(value);
             };
         }
 
         /** The text around the variables, as bytes. */
         String literal(String text) {
-            return this == TEXT ? text : Escapes.bytes(text);
+            return this == TEXT ? text : TemplateEscapes.bytes(text);
         }
 
         private static String percent(String value) {
@@ -292,7 +292,7 @@ public final class CompiledTemplate {
         private static @Nullable String consumer(
                 FilterContext exchange, java.util.function.Function<ConsumerPlan, String> part) {
             ConsumerPlan consumer = exchange.consumer();
-            return consumer == null ? null : nonEmpty(Escapes.bytes(part.apply(consumer)));
+            return consumer == null ? null : nonEmpty(TemplateEscapes.bytes(part.apply(consumer)));
         }
 
         private static String sorted(Set<String> groups) {
@@ -305,8 +305,8 @@ public final class CompiledTemplate {
                 return null;
             }
             String text = Claims.text(identity.claims(), name);
-            return nonEmpty(
-                    Escapes.bytes(text.isEmpty() ? String.join(",", Claims.words(identity.claims(), name)) : text));
+            return nonEmpty(TemplateEscapes.bytes(
+                    text.isEmpty() ? String.join(",", Claims.words(identity.claims(), name)) : text));
         }
 
         private static @Nullable String nonEmpty(String value) {

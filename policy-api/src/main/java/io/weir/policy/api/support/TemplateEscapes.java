@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes template values for their destination. Strings hold one byte per character (ISO-8859-1); Unicode text is held
  * as UTF-8 bytes.
  */
-public final class Escapes {
-    private Escapes() {}
+public final class TemplateEscapes {
+    private TemplateEscapes() {}
 
     /** The text's UTF-8 bytes, one per character. */
     public static String bytes(String text) {

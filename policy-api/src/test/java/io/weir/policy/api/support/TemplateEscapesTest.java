@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class EscapesTest {
+final class TemplateEscapesTest {
     @ParameterizedTest(name = "{0}: {1}, {2}")
     @CsvSource(
             delimiter = '|',
@@ -36,7 +36,7 @@ final class EscapesTest {
                 "/a/%250           | true  | an encoded percent sign",
             })
     void aPathIsSoundOrNot(String path, boolean sound, String reason) {
-        assertThat(Escapes.isSafePath(path)).as(reason).isEqualTo(sound);
+        assertThat(TemplateEscapes.isSafePath(path)).as(reason).isEqualTo(sound);
     }
 
     @ParameterizedTest(name = "\"{0}\"")
@@ -45,14 +45,14 @@ final class EscapesTest {
             delimiter = '|',
             value = {"50% of it | 50% of it", "é | %C3%A9", "é 50% | %C3%A9 50%25", "`` | ``"})
     void aFieldHasAsciiAsItIs(String value, String spelled) {
-        assertThat(Escapes.field(Escapes.bytes(value))).isEqualTo(spelled);
+        assertThat(TemplateEscapes.field(TemplateEscapes.bytes(value))).isEqualTo(spelled);
     }
 
     @Test
     void noControlCharacterStandsInAField() {
         for (char c = 0; c < 0x100; c++) {
             boolean control = c < ' ' && c != '\t' || c == 0x7f;
-            String spelled = Escapes.field("a" + c + "b");
+            String spelled = TemplateEscapes.field("a" + c + "b");
             assertThat(spelled == null).as("U+%04X", (int) c).isEqualTo(control);
             if (spelled != null) {
                 assertThat(spelled).matches("[\\x20-\\x7e\\t]*");
@@ -144,8 +144,8 @@ final class EscapesTest {
     /** One is UTF-8, the others are ISO-8859-1: they stay different. */
     @Test
     void twoValuesNeverBecomeOne() {
-        assertThat(Escapes.text("M\u00c3\u00bcller")).isEqualTo("M\u00fcller");
-        assertThat(Escapes.text("M\u00fcller")).isEqualTo("M\u00fcller");
-        assertThat(Escapes.text("M\u00f6ller")).isEqualTo("M\u00f6ller");
+        assertThat(TemplateEscapes.text("M\u00c3\u00bcller")).isEqualTo("M\u00fcller");
+        assertThat(TemplateEscapes.text("M\u00fcller")).isEqualTo("M\u00fcller");
+        assertThat(TemplateEscapes.text("M\u00f6ller")).isEqualTo("M\u00f6ller");
     }
 }
