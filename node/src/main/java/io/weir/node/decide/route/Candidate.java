@@ -161,7 +161,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
     private static boolean hasHeader(RequestHead head, FieldTest test) {
         byte[] value = test.value;
         for (int i = head.indexOf(test.field, 0); i >= 0; i = head.indexOf(test.field, i + 1)) {
-            if (value == null || Bytes.equal(head.buffer(), head.valueStart(i), head.valueEnd(i), value)) {
+            if (value == null || ByteSlices.equal(head.buffer(), head.valueStart(i), head.valueEnd(i), value)) {
                 return true;
             }
         }

@@ -136,6 +136,6 @@ final class HostTable {
     }
 
     private static int slot(int hash, int length) {
-        return Bytes.spread(hash) & (length - 1);
+        return ByteSlices.spread(hash) & (length - 1);
     }
 }

@@ -105,7 +105,7 @@ final class PathReading {
         boolean foreign = false;
         for (int i = start; i < length; i++) {
             foreign |= form[i] < 0;
-            form[i] = (reading & CASE) == 0 ? form[i] : (byte) Bytes.lower(form[i]);
+            form[i] = (reading & CASE) == 0 ? form[i] : (byte) ByteSlices.lower(form[i]);
         }
         if (foreign) {
             form = asText(form, start, length, (reading & CASE) != 0);
@@ -123,7 +123,7 @@ final class PathReading {
         for (int in = start; in < end; in++) {
             byte b = path[in];
             if (b == ';' && (reading & PARAMETERS) != 0) {
-                in = Bytes.indexOf(path, '/', in, end) - 1;
+                in = ByteSlices.indexOf(path, '/', in, end) - 1;
             } else if (b != '%') {
                 form[out++] = distinct(b);
             } else {
@@ -162,7 +162,7 @@ final class PathReading {
         int out = start;
         for (int in = start; in < end; in++) {
             if (form[in] == ';') {
-                in = Bytes.indexOf(form, '/', in, end) - 1;
+                in = ByteSlices.indexOf(form, '/', in, end) - 1;
             } else {
                 form[out++] = form[in];
             }
@@ -206,7 +206,7 @@ final class PathReading {
         int out = start;
         int slash = start;
         while (slash < end) {
-            int next = Bytes.indexOf(form, '/', slash + 1, end);
+            int next = ByteSlices.indexOf(form, '/', slash + 1, end);
             boolean empty = next - slash == 1 || next - slash == 2 && form[slash + 1] == '.';
             if (!empty) {
                 System.arraycopy(form, slash, form, out, next - slash);

@@ -310,7 +310,7 @@ final class PathTree {
 
         private int[] find(byte[] buffer, int start, int end) {
             int slot = hash(buffer, start, end) & (values.length - 1);
-            while (positions[slot] != FREE && !Bytes.equal(buffer, start, end, values[slot])) {
+            while (positions[slot] != FREE && !ByteSlices.equal(buffer, start, end, values[slot])) {
                 slot = (slot + 1) & (values.length - 1);
             }
             return positions[slot];
@@ -321,7 +321,7 @@ final class PathTree {
             for (int i = start; i < end; i++) {
                 hash = hash * 31 + buffer[i];
             }
-            return Bytes.spread(hash);
+            return ByteSlices.spread(hash);
         }
     }
 }

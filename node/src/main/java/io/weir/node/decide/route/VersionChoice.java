@@ -63,7 +63,7 @@ public final class VersionChoice {
             return byDefault;
         }
         for (int i = 0; i < names.length; i++) {
-            if (Bytes.equal(head.buffer(), head.valueStart(index), head.valueEnd(index), names[i])) {
+            if (ByteSlices.equal(head.buffer(), head.valueStart(index), head.valueEnd(index), names[i])) {
                 return firstRoute + i;
             }
         }
@@ -107,7 +107,7 @@ public final class VersionChoice {
         for (int i = head.indexOf(in, 0); i >= 0; i = head.indexOf(in, i + 1)) {
             int end = head.valueEnd(i);
             for (int start = head.valueStart(i); start < end; ) {
-                int next = Bytes.indexOf(buffer, ',', start, end);
+                int next = ByteSlices.indexOf(buffer, ',', start, end);
                 int version = MediaRange.version(buffer, start, next, names);
                 if (version >= 0) {
                     return version;
@@ -135,17 +135,17 @@ public final class VersionChoice {
 
         /** Index of the version in {@code names}, or one of the constants. */
         static int version(byte[] buffer, int start, int end, byte[][] names) {
-            int typeEnd = Bytes.indexOf(buffer, ';', start, end);
+            int typeEnd = ByteSlices.indexOf(buffer, ';', start, end);
             for (int at = typeEnd + 1; at < end; ) {
-                int next = Bytes.indexOf(buffer, ';', at, end);
-                int equals = Bytes.indexOf(buffer, '=', at, next);
-                int from = Bytes.skipSpaces(buffer, at, equals);
+                int next = ByteSlices.indexOf(buffer, ';', at, end);
+                int equals = ByteSlices.indexOf(buffer, '=', at, next);
+                int from = ByteSlices.skipSpaces(buffer, at, equals);
                 if (equals < next && Octets.equalsIgnoreCase(buffer, from, equals, VERSION)) {
-                    return ofParameter(buffer, equals + 1, Bytes.trimEnd(buffer, equals + 1, next), names);
+                    return ofParameter(buffer, equals + 1, ByteSlices.trimEnd(buffer, equals + 1, next), names);
                 }
                 at = next + 1;
             }
-            return ofSubtype(buffer, start, Bytes.trimEnd(buffer, start, typeEnd), names);
+            return ofSubtype(buffer, start, ByteSlices.trimEnd(buffer, start, typeEnd), names);
         }
 
         private static int ofParameter(byte[] buffer, int start, int end, byte[][] names) {
@@ -155,12 +155,12 @@ public final class VersionChoice {
 
         /** The part after the last dot of {@code vnd.acme.v1+json} is a version if it is known or looks like one. */
         private static int ofSubtype(byte[] buffer, int start, int end, byte[][] names) {
-            int subtype = Bytes.indexOf(buffer, '/', start, end) + 1;
+            int subtype = ByteSlices.indexOf(buffer, '/', start, end) + 1;
             if (subtype + VENDOR.length > end
                     || !Octets.equalsIgnoreCase(buffer, subtype, subtype + VENDOR.length, VENDOR)) {
                 return NO_VERSION;
             }
-            int plus = Bytes.indexOf(buffer, '+', subtype, end);
+            int plus = ByteSlices.indexOf(buffer, '+', subtype, end);
             int dot = plus;
             while (dot > subtype && buffer[dot - 1] != '.') {
                 dot--;
@@ -174,13 +174,13 @@ public final class VersionChoice {
 
         /** v1, v2-beta, 3 */
         private static boolean looksLikeVersion(byte[] buffer, int start, int end) {
-            int digit = start < end && Bytes.lower(buffer[start]) == 'v' ? start + 1 : start;
+            int digit = start < end && ByteSlices.lower(buffer[start]) == 'v' ? start + 1 : start;
             return digit < end && buffer[digit] >= '0' && buffer[digit] <= '9';
         }
 
         private static int indexOf(byte[] buffer, int start, int end, byte[][] names) {
             for (int i = 0; i < names.length; i++) {
-                if (Bytes.equal(buffer, start, end, names[i])) {
+                if (ByteSlices.equal(buffer, start, end, names[i])) {
                     return i;
                 }
             }

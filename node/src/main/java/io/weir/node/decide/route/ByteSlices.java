@@ -3,8 +3,8 @@ package io.weir.node.decide.route;
 import java.util.Arrays;
 
 /** Compares ranges of a buffer. */
-final class Bytes {
-    private Bytes() {}
+final class ByteSlices {
+    private ByteSlices() {}
 
     static boolean equal(byte[] buffer, int start, int end, byte[] expected) {
         return Arrays.equals(buffer, start, end, expected, 0, expected.length);
