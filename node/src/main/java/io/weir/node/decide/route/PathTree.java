@@ -70,7 +70,7 @@ final class PathTree {
         }
     }
 
-    void add(String pattern, Candidate candidate) {
+    void add(String pattern, RouteCandidate candidate) {
         boolean open = pattern.endsWith("/**");
         String path = open ? pattern.substring(0, pattern.length() - 3) : pattern;
         Node node = root;
@@ -192,11 +192,11 @@ final class PathTree {
         static final int WORTH_AN_INDEX = 8;
 
         /** Empty once it is sealed. */
-        private List<Candidate> candidates = new ArrayList<>(1);
+        private List<RouteCandidate> candidates = new ArrayList<>(1);
 
         private Choice[] choices = {};
 
-        void add(Candidate candidate) {
+        void add(RouteCandidate candidate) {
             candidates.add(candidate);
         }
 
@@ -214,7 +214,7 @@ final class PathTree {
                 Set<HeaderName> common =
                         new LinkedHashSet<>(candidates.get(from).valuedHeaders());
                 int to = endOfRun(from, common);
-                List<Candidate> run = candidates.subList(from, to);
+                List<RouteCandidate> run = candidates.subList(from, to);
                 if (run.size() >= WORTH_AN_INDEX) {
                     inOrder.add(new FieldIndex(common.iterator().next(), run));
                 } else {
@@ -260,14 +260,14 @@ final class PathTree {
         private static final int[] FREE = new int[0];
 
         private final HeaderName field;
-        private final Candidate[] candidates;
+        private final RouteCandidate[] candidates;
         private final byte[][] values;
         private final int[][] positions;
 
         /** @param candidates each requires a value of {@code field}; earlier ones win */
-        FieldIndex(HeaderName field, List<Candidate> candidates) {
+        FieldIndex(HeaderName field, List<RouteCandidate> candidates) {
             this.field = field;
-            this.candidates = candidates.toArray(Candidate[]::new);
+            this.candidates = candidates.toArray(RouteCandidate[]::new);
             Map<String, List<Integer>> byValue = new LinkedHashMap<>();
             for (int i = 0; i < this.candidates.length; i++) {
                 byte[] value = this.candidates[i].valueOf(field);

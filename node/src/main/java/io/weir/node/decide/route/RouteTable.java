@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the most specific route of a request: by host ({@link HostTable}), then by path ({@link PathTree}), then by the
- * other conditions ({@link Candidate}). Where those fail the next less specific path is tried, then the next less
+ * other conditions ({@link RouteCandidate}). Where those fail the next less specific path is tried, then the next less
  * specific host. Immutable; a match allocates nothing and takes well under a microsecond with 10,000 routes.
  */
 public final class RouteTable {
@@ -30,7 +30,7 @@ public final class RouteTable {
         Map<String, PathTree> byHost = new LinkedHashMap<>();
         for (RouteSpec spec : specs) {
             Match match = spec.match();
-            Candidate candidate = new Candidate(spec);
+            RouteCandidate candidate = new RouteCandidate(spec);
             for (String host : match.hosts().isEmpty() ? List.of(HostTable.ANY) : match.hosts()) {
                 byHost.computeIfAbsent(host.toLowerCase(Locale.ROOT), any -> new PathTree())
                         .add(match.path(), candidate);

@@ -24,11 +24,11 @@ final class LeafTest {
     void anIndexAnswersWhatLookingAtEachWouldAnswer() {
         for (long seed = 0; seed < 5_000; seed++) {
             Random random = new Random(seed);
-            List<Candidate> candidates = new ArrayList<>();
+            List<RouteCandidate> candidates = new ArrayList<>();
             Leaf leaf = new Leaf();
             int count = random.nextInt(40);
             for (int i = 0; i < count; i++) {
-                Candidate candidate = new Candidate(RouteSpec.of(match(random), i));
+                RouteCandidate candidate = new RouteCandidate(RouteSpec.of(match(random), i));
                 candidates.add(candidate);
                 leaf.add(candidate);
             }
@@ -40,7 +40,7 @@ final class LeafTest {
         }
     }
 
-    private static void compare(long seed, Leaf leaf, List<Candidate> candidates, TestHead head) {
+    private static void compare(long seed, Leaf leaf, List<RouteCandidate> candidates, TestHead head) {
         RouteMatch expected = new RouteMatch();
         int route = RouteTable.NONE;
         for (int i = 0; i < candidates.size() && route == RouteTable.NONE; i++) {
@@ -58,7 +58,7 @@ final class LeafTest {
         int tenants = 10_000;
         Leaf leaf = new Leaf();
         for (int i = 0; i < tenants; i++) {
-            leaf.add(new Candidate(RouteSpec.of(match("X-Tenant", "tenant-" + i), i)));
+            leaf.add(new RouteCandidate(RouteSpec.of(match("X-Tenant", "tenant-" + i), i)));
         }
         leaf.seal();
         RouteMatch captures = new RouteMatch();

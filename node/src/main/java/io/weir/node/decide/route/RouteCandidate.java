@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A route's conditions other than host and path. Sorted most specific first: by header and query conditions, then
  * methods, then listeners (matching {@code AmbiguousRoutes} in configuration validation). Immutable.
  */
-final class Candidate implements Choice, Comparable<Candidate> {
+final class RouteCandidate implements Choice, Comparable<RouteCandidate> {
     private static final String[] NO_TEXTS = {};
 
     private final int route;
@@ -46,7 +46,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
         }
     }
 
-    Candidate(RouteSpec spec) {
+    RouteCandidate(RouteSpec spec) {
         Match match = spec.match();
         route = spec.route();
         versions = spec.versions();
@@ -83,7 +83,7 @@ final class Candidate implements Choice, Comparable<Candidate> {
     }
 
     @Override
-    public int compareTo(Candidate other) {
+    public int compareTo(RouteCandidate other) {
         int byFields = Integer.compare(other.headers.length + other.query.length, headers.length + query.length);
         if (byFields != 0) {
             return byFields;
