@@ -121,9 +121,9 @@ final class RouteCompiler {
         if (action instanceof Action.Respond fixed && fixed.status() >= 400) {
             Set<String> more = new HashSet<>(guards);
             more.add(Guards.REJECTS);
-            return GuardedRoute.answering(more, opens);
+            return GuardedRoute.local(more, opens);
         }
-        return GuardedRoute.answering(guards, opens);
+        return GuardedRoute.local(guards, opens);
     }
 
     private void add(Route route) {
@@ -194,7 +194,7 @@ final class RouteCompiler {
         }
         List<String> names = api.versions().stream().map(Api.Version::name).toList();
         int unknown = plans.size();
-        guarded.add(GuardedRoute.answering(Set.of(Guards.REJECTS), chain.opensAll()));
+        guarded.add(GuardedRoute.local(Set.of(Guards.REJECTS), chain.opensAll()));
         plans.add(unknownVersion(api, names));
         VersionChoice choice = new VersionChoice(api.versioning(), names, first, byDefault, unknown);
         specs.add(new RouteSpec(everything, unknown, choice));

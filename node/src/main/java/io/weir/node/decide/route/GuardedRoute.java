@@ -30,7 +30,7 @@ public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
     }
 
     /** For a route to which the gateway responds itself. */
-    public static GuardedRoute answering(Set<String> guards, Set<String> opens) {
+    public static GuardedRoute local(Set<String> guards, Set<String> opens) {
         return new GuardedRoute(guards, opens, NO_BACKEND);
     }
 
@@ -39,7 +39,7 @@ public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
     }
 
     /** Whether this route admits every request that {@code other} admits. */
-    boolean isWithin(GuardedRoute other) {
+    boolean isNoStricterThan(GuardedRoute other) {
         return other.guards.containsAll(guards) && opens.containsAll(other.opens);
     }
 

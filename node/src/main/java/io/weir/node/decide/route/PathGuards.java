@@ -89,13 +89,13 @@ public final class PathGuards {
             guards.addAll(route.guards());
             opens.retainAll(route.opens());
         }
-        GuardedRoute strictest = GuardedRoute.answering(guards, opens);
+        GuardedRoute strictest = GuardedRoute.local(guards, opens);
         boolean oneHost =
                 specs.stream().map(spec -> spec.match().hosts()).distinct().count() == 1;
         for (RouteSpec spec : specs) {
             if (!isAlone(spec.match(), oneHost)) {
                 routesOf(spec)
-                        .filter(route -> routes[route].hasBackend() && !strictest.isWithin(routes[route]))
+                        .filter(route -> routes[route].hasBackend() && !strictest.isNoStricterThan(routes[route]))
                         .forEach(guarded::set);
             }
         }
@@ -148,12 +148,12 @@ public final class PathGuards {
     }
 
     private static boolean isStricter(Set<GuardedRoute> others, GuardedRoute route) {
-        return others.stream().anyMatch(other -> !other.isWithin(route));
+        return others.stream().anyMatch(other -> !other.isNoStricterThan(route));
     }
 
     /** The pattern's literal prefix under the most lenient interpretation. */
     private static String beginning(RouteSpec spec) {
-        String form = PathReading.form(spec.match().path(), PathReading.COUNT - 1);
+        String form = PathReading.normalize(spec.match().path(), PathReading.COUNT - 1);
         int end = form.endsWith("/**") ? form.length() - 3 : form.length();
         int parameter = form.indexOf("/{");
         return form.substring(0, parameter < 0 ? end : parameter);
@@ -164,7 +164,7 @@ public final class PathGuards {
         Map<String, Set<String>> patterns = new HashMap<>();
         for (RouteSpec spec : specs) {
             Match match = spec.match();
-            String form = PathReading.form(match.path(), reading);
+            String form = PathReading.normalize(match.path(), reading);
             for (String host : match.hosts().isEmpty() ? List.of("") : match.hosts()) {
                 Match there = new Match(
                         host.isEmpty() ? List.of() : List.of(host),
@@ -198,7 +198,7 @@ public final class PathGuards {
 
     private boolean haveSameGuards(BitSet some) {
         return some.stream()
-                        .mapToObj(route -> GuardedRoute.answering(routes[route].guards(), routes[route].opens()))
+                        .mapToObj(route -> GuardedRoute.local(routes[route].guards(), routes[route].opens()))
                         .distinct()
                         .count()
                 == 1;
@@ -239,18 +239,18 @@ public final class PathGuards {
         boolean escapes = ((cues | patternCues) & PathReading.ESCAPE) != 0;
         for (int reading = bits; reading > 0 || escapes; reading = (reading - 1) & bits) {
             boolean same = !escapes && (cues & reading) == 0;
-            byte[] path = same ? head.buffer() : PathReading.form(head.buffer(), start, end, reading);
+            byte[] path = same ? head.buffer() : PathReading.normalize(head.buffer(), start, end, reading);
             int pathEnd = same ? end : path.length;
             Forms read = Objects.requireNonNull(forms.get(reading & patternCues));
-            int other = read.table().match(path, start, pathEnd, head, Nothing.NOTED);
+            int other = read.table().match(path, start, pathEnd, head, NoCaptures.NOTED);
             if (other >= routes.length
                     && !read.ties().get(other - routes.length).get(written)) {
                 return AMBIGUOUS;
             }
             boolean another = other != route && other >= 0 && other < routes.length;
-            if (another && !routes[other].isWithin(routes[route])) {
+            if (another && !routes[other].isNoStricterThan(routes[route])) {
                 boolean inPlace = (cues & ~(PathReading.CASE | PathReading.TRAILING_SLASH)) == 0;
-                if (!inPlace || !routes[route].isWithin(routes[other])) {
+                if (!inPlace || !routes[route].isNoStricterThan(routes[other])) {
                     return AMBIGUOUS;
                 }
                 return read.table().match(path, start, pathEnd, head, captures);
@@ -269,7 +269,7 @@ public final class PathGuards {
     }
 
     /** Discards captures. */
-    private enum Nothing implements Captures {
+    private enum NoCaptures implements Captures {
         NOTED;
 
         @Override

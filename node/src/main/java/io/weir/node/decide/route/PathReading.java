@@ -96,7 +96,7 @@ final class PathReading {
      *
      * @param path {@code [start, end)} must have complete escapes and no {@code ..} segment
      */
-    static byte[] form(byte[] path, int start, int end, int reading) {
+    static byte[] normalize(byte[] path, int start, int end, int reading) {
         byte[] form = new byte[end];
         int length = decode(path, start, end, reading, form);
         if ((reading & DECODED_PARAMETERS) != 0) {
@@ -225,10 +225,10 @@ final class PathReading {
         return cues(path, 0, path.length);
     }
 
-    /** {@link #form} of a route's pattern, whose parameters lose their names. */
-    static String form(String pattern, int reading) {
+    /** {@link #normalize} of a route's pattern, whose parameters lose their names. */
+    static String normalize(String pattern, int reading) {
         byte[] path = literal(pattern);
-        String form = new String(form(path, 0, path.length, reading), StandardCharsets.UTF_8);
+        String form = new String(normalize(path, 0, path.length, reading), StandardCharsets.UTF_8);
         String named = form.replace(PARAMETER, "{p}");
         return !pattern.endsWith("/**") ? named : (named.equals("/") ? "" : named) + "/**";
     }

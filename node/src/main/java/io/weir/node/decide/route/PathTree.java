@@ -1,6 +1,6 @@
 package io.weir.node.decide.route;
 
-import io.weir.node.decide.route.RouteTable.Choice;
+import io.weir.node.decide.route.RouteTable.RouteSelector;
 import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
@@ -194,7 +194,7 @@ final class PathTree {
         /** Empty once it is sealed. */
         private List<RouteCandidate> candidates = new ArrayList<>(1);
 
-        private Choice[] choices = {};
+        private RouteSelector[] choices = {};
 
         void add(RouteCandidate candidate) {
             candidates.add(candidate);
@@ -203,12 +203,12 @@ final class PathTree {
         /** Call it after the last {@link #add}. */
         void seal() {
             if (candidates.size() == 1) {
-                choices = candidates.toArray(Choice[]::new);
+                choices = candidates.toArray(RouteSelector[]::new);
                 candidates = List.of();
                 return;
             }
             candidates.sort(null); // stable, so the earlier of equal routes wins
-            List<Choice> inOrder = new ArrayList<>();
+            List<RouteSelector> inOrder = new ArrayList<>();
             int from = 0;
             while (from < candidates.size()) {
                 Set<HeaderName> common =
@@ -216,13 +216,13 @@ final class PathTree {
                 int to = endOfRun(from, common);
                 List<RouteCandidate> run = candidates.subList(from, to);
                 if (run.size() >= WORTH_AN_INDEX) {
-                    inOrder.add(new FieldIndex(common.iterator().next(), run));
+                    inOrder.add(new HeaderValueIndex(common.iterator().next(), run));
                 } else {
                     inOrder.addAll(run);
                 }
                 from = to;
             }
-            choices = inOrder.toArray(Choice[]::new);
+            choices = inOrder.toArray(RouteSelector[]::new);
             candidates = List.of();
         }
 
@@ -242,7 +242,7 @@ final class PathTree {
         }
 
         int choose(RequestHead head, Captures captures) {
-            for (Choice choice : choices) {
+            for (RouteSelector choice : choices) {
                 int route = choice.choose(head, captures);
                 if (route != RouteTable.NONE) {
                     return route;
@@ -256,7 +256,7 @@ final class PathTree {
      * Indexes candidates by the required value of one header, as with a route per tenant. Gives the same result as a linear
      * scan, even if the header is repeated. Immutable; does not allocate.
      */
-    private static final class FieldIndex implements Choice {
+    private static final class HeaderValueIndex implements RouteSelector {
         private static final int[] FREE = new int[0];
 
         private final HeaderName field;
@@ -265,7 +265,7 @@ final class PathTree {
         private final int[][] positions;
 
         /** @param candidates each requires a value of {@code field}; earlier ones win */
-        FieldIndex(HeaderName field, List<RouteCandidate> candidates) {
+        HeaderValueIndex(HeaderName field, List<RouteCandidate> candidates) {
             this.field = field;
             this.candidates = candidates.toArray(RouteCandidate[]::new);
             Map<String, List<Integer>> byValue = new LinkedHashMap<>();

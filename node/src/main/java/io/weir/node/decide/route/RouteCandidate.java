@@ -1,7 +1,7 @@
 package io.weir.node.decide.route;
 
 import io.weir.config.model.Route.Match;
-import io.weir.node.decide.route.RouteTable.Choice;
+import io.weir.node.decide.route.RouteTable.RouteSelector;
 import io.weir.node.decide.route.RouteTable.RouteSpec;
 import io.weir.protocol.http.Captures;
 import io.weir.protocol.http.HeaderName;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A route's conditions other than host and path. Sorted most specific first: by header and query conditions, then
  * methods, then listeners (matching {@code AmbiguousRoutes} in configuration validation). Immutable.
  */
-final class RouteCandidate implements Choice, Comparable<RouteCandidate> {
+final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> {
     private static final String[] NO_TEXTS = {};
 
     private final int route;

@@ -84,7 +84,7 @@ public final class RouteTable {
     }
 
     /** Selects among the routes that share a path. */
-    interface Choice {
+    interface RouteSelector {
         /** The route, or {@link RouteTable#NONE}. Allowed methods are recorded in {@code captures}. */
         int choose(RequestHead head, Captures captures);
     }

@@ -19,8 +19,8 @@ class GuardedRouteTest {
     })
     void moreGuardsAndFewerOpeningsAreStricter(
             String guards, String opens, String otherGuards, String otherOpens, boolean within) {
-        GuardedRoute route = GuardedRoute.answering(set(guards), set(opens));
-        assertThat(route.isWithin(GuardedRoute.answering(set(otherGuards), set(otherOpens))))
+        GuardedRoute route = GuardedRoute.local(set(guards), set(opens));
+        assertThat(route.isNoStricterThan(GuardedRoute.local(set(otherGuards), set(otherOpens))))
                 .isEqualTo(within);
     }
 
