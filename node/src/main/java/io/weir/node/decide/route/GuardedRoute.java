@@ -13,7 +13,7 @@ import java.util.Set;
  *
  * @param guards names of restricting policies; more is stricter
  * @param opens names of permitting policies (CORS); fewer is stricter
- * @param reading how its backends may normalize a path ({@link PathReading}); -1 if it has none
+ * @param reading how its backends may normalize a path ({@link PathInterpretation}); -1 if it has none
  */
 public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
     private static final int NO_BACKEND = -1;
@@ -26,7 +26,7 @@ public record GuardedRoute(Set<String> guards, Set<String> opens, int reading) {
     /** @param ignored path differences that the backends may ignore */
     public static GuardedRoute forwarding(Set<String> guards, Set<String> opens, Set<PathHandling.Aspect> ignored) {
         return new GuardedRoute(
-                guards, opens, ignored.stream().mapToInt(PathReading::of).reduce(0, (a, b) -> a | b));
+                guards, opens, ignored.stream().mapToInt(PathInterpretation::of).reduce(0, (a, b) -> a | b));
     }
 
     /** For a route to which the gateway responds itself. */

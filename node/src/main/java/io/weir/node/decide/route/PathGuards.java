@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /**
  * Prevents policy bypass through alternative path spellings. A backend may treat {@code /app/ADMIN/x} or {@code
  * /app/admin%2Fx} as {@code /app/admin/x}, while the route table matches {@code /app/**}. So the path is also looked up
- * under each backend interpretation ({@link PathReading}). If that finds a route with additional guards, the stricter
+ * under each backend interpretation ({@link PathInterpretation}). If that finds a route with additional guards, the stricter
  * route handles the request. If neither has all the other's guards, the path is ambiguous.
  *
  * <p>A route whose pattern spells out the path takes precedence over patterns that a backend would consider equivalent.
@@ -40,7 +40,7 @@ public final class PathGuards {
     private final BitSet guarded = new BitSet();
     /** The subset for which it can matter even if the path has no cues. */
     private final BitSet always = new BitSet();
-    /** {@link PathReading#cues} of all patterns. */
+    /** {@link PathInterpretation#cues} of all patterns. */
     private final int patternCues;
     /** Keyed by the interpretation bits that change patterns. */
     private final Map<Integer, Forms> forms = new HashMap<>();
@@ -56,7 +56,7 @@ public final class PathGuards {
     private PathGuards(RouteTable table, List<RouteSpec> specs, List<GuardedRoute> routes) {
         this.routes = routes.toArray(GuardedRoute[]::new);
         patternCues = specs.stream()
-                .mapToInt(spec -> PathReading.cues(spec.match().path()))
+                .mapToInt(spec -> PathInterpretation.cues(spec.match().path()))
                 .reduce(0, (a, b) -> a | b);
         markGuarded(specs);
         if (guarded.isEmpty()) {
@@ -65,7 +65,7 @@ public final class PathGuards {
         if (patternCues != 0) {
             markAlways(specs);
         }
-        int bits = patternCues & (PathReading.COUNT - 1);
+        int bits = patternCues & (PathInterpretation.COUNT - 1);
         for (int reading = bits; ; reading = (reading - 1) & bits) {
             forms.put(reading, patternCues == 0 ? new Forms(table, List.of()) : forms(specs, reading));
             if (reading == 0) {
@@ -111,7 +111,7 @@ public final class PathGuards {
         boolean one = !match.path().endsWith("/**") && match.path().indexOf('{') < 0;
         return first
                 && one
-                && (PathReading.cues(match.path()) & PathReading.ESCAPE) == 0
+                && (PathInterpretation.cues(match.path()) & PathInterpretation.ESCAPE) == 0
                 && match.path().indexOf(';') < 0;
     }
 
@@ -119,7 +119,7 @@ public final class PathGuards {
     private void markAlways(List<RouteSpec> specs) {
         TreeMap<String, Set<GuardedRoute>> unusual = new TreeMap<>();
         for (RouteSpec spec : specs) {
-            if (PathReading.cues(spec.match().path()) != 0) {
+            if (PathInterpretation.cues(spec.match().path()) != 0) {
                 for (int route : routesOf(spec).toArray()) {
                     unusual.computeIfAbsent(beginning(spec), any -> new HashSet<>())
                             .add(routes[route]);
@@ -153,7 +153,7 @@ public final class PathGuards {
 
     /** The pattern's literal prefix under the most lenient interpretation. */
     private static String beginning(RouteSpec spec) {
-        String form = PathReading.normalize(spec.match().path(), PathReading.COUNT - 1);
+        String form = PathInterpretation.normalize(spec.match().path(), PathInterpretation.COUNT - 1);
         int end = form.endsWith("/**") ? form.length() - 3 : form.length();
         int parameter = form.indexOf("/{");
         return form.substring(0, parameter < 0 ? end : parameter);
@@ -164,7 +164,7 @@ public final class PathGuards {
         Map<String, Set<String>> patterns = new HashMap<>();
         for (RouteSpec spec : specs) {
             Match match = spec.match();
-            String form = PathReading.normalize(match.path(), reading);
+            String form = PathInterpretation.normalize(match.path(), reading);
             for (String host : match.hosts().isEmpty() ? List.of("") : match.hosts()) {
                 Match there = new Match(
                         host.isEmpty() ? List.of() : List.of(host),
@@ -176,7 +176,7 @@ public final class PathGuards {
                 String place = host.toLowerCase(Locale.ROOT) + form;
                 byPlace.computeIfAbsent(place, any -> new ArrayList<>())
                         .add(new RouteSpec(there, spec.route(), spec.versions()));
-                patterns.computeIfAbsent(place, any -> new HashSet<>()).add(PathReading.unnamed(match.path()));
+                patterns.computeIfAbsent(place, any -> new HashSet<>()).add(PathInterpretation.unnamed(match.path()));
             }
         }
         List<RouteSpec> all = new ArrayList<>();
@@ -214,7 +214,7 @@ public final class PathGuards {
         if (!guarded.get(written)) {
             return written;
         }
-        int cues = PathReading.cues(head.buffer(), head.pathStart(), head.pathEnd());
+        int cues = PathInterpretation.cues(head.buffer(), head.pathStart(), head.pathEnd());
         if (cues == 0 && !always.get(written)) {
             return written;
         }
@@ -236,10 +236,10 @@ public final class PathGuards {
         if ((long) (end - start) << Integer.bitCount(bits) > MAX_WORK) {
             return AMBIGUOUS;
         }
-        boolean escapes = ((cues | patternCues) & PathReading.ESCAPE) != 0;
+        boolean escapes = ((cues | patternCues) & PathInterpretation.ESCAPE) != 0;
         for (int reading = bits; reading > 0 || escapes; reading = (reading - 1) & bits) {
             boolean same = !escapes && (cues & reading) == 0;
-            byte[] path = same ? head.buffer() : PathReading.normalize(head.buffer(), start, end, reading);
+            byte[] path = same ? head.buffer() : PathInterpretation.normalize(head.buffer(), start, end, reading);
             int pathEnd = same ? end : path.length;
             Forms read = Objects.requireNonNull(forms.get(reading & patternCues));
             int other = read.table().match(path, start, pathEnd, head, NoCaptures.NOTED);
@@ -249,7 +249,7 @@ public final class PathGuards {
             }
             boolean another = other != route && other >= 0 && other < routes.length;
             if (another && !routes[other].isNoStricterThan(routes[route])) {
-                boolean inPlace = (cues & ~(PathReading.CASE | PathReading.TRAILING_SLASH)) == 0;
+                boolean inPlace = (cues & ~(PathInterpretation.CASE | PathInterpretation.TRAILING_SLASH)) == 0;
                 if (!inPlace || !routes[route].isNoStricterThan(routes[other])) {
                     return AMBIGUOUS;
                 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * non-separators ({@code %40} for {@code @}) are always decoded, as every server does. Paths that a backend treats as
  * equal have the same normal form.
  */
-final class PathReading {
+final class PathInterpretation {
     /** Letters are compared without regard to case. */
     static final int CASE = 1;
 
@@ -49,7 +49,7 @@ final class PathReading {
         CUES[';'] = PARAMETERS | DECODED_PARAMETERS;
     }
 
-    private PathReading() {}
+    private PathInterpretation() {}
 
     static int of(Aspect aspect) {
         return switch (aspect) {
