@@ -11,7 +11,7 @@ import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
-import io.weir.node.decide.route.Relocation;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
@@ -155,7 +155,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
 
     /** The upstream head with its URLs rewritten for clients. Only the first call rewrites. */
     ParsedResponse relocated(ParsedResponse head) {
-        Relocation relocation = relocates ? exchange.sheet().relocation : null;
+        LocationRewriter relocation = relocates ? exchange.sheet().relocation : null;
         relocates = false;
         if (relocation == null || head.status() < 200) {
             return head;

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.exchange;
 import io.weir.config.model.FieldEdits;
 import io.weir.config.model.Route.Action;
 import io.weir.node.dataplane.loop.HeadBuffer;
-import io.weir.node.decide.route.Relocation;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.node.state.RoutePlan;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
@@ -40,7 +40,7 @@ final class PreparedRoute {
     final byte[] replacement;
 
     /** Null if URLs in responses are not rewritten. */
-    final @Nullable Relocation relocation;
+    final @Nullable LocationRewriter relocation;
 
     final byte[] fixedBody;
     private final HeaderName[] requestRemoved;
@@ -70,7 +70,7 @@ final class PreparedRoute {
                 plan.rewrite().map(rewrite -> bytes(rewrite.prefix()).length).orElse(0);
         replacement =
                 plan.rewrite().map(rewrite -> bytes(rewrite.replacement())).orElse(new byte[0]);
-        relocation = Relocation.of(plan.rewrite().orElse(null));
+        relocation = LocationRewriter.of(plan.rewrite().orElse(null));
     }
 
     /** Includes the headers to set, which are removed first. */

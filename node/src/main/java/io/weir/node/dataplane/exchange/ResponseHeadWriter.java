@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.loop.HeadBuffer;
 import io.weir.node.dataplane.loop.LoopContext;
-import io.weir.node.decide.route.Relocation;
+import io.weir.node.decide.route.LocationRewriter;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.KnownHeader;
@@ -247,7 +247,8 @@ public final class ResponseHeadWriter {
          * @param request supplies the client-facing host
          * @param endpoint {@code host:port}
          */
-        static ParsedResponse of(ParsedResponse head, Relocation relocation, RequestHead request, String endpoint) {
+        static ParsedResponse of(
+                ParsedResponse head, LocationRewriter relocation, RequestHead request, String endpoint) {
             ParsedResponse relocated = head;
             for (int field = head.headers().count() - 1; field >= 0; field--) {
                 HeaderTable fields = relocated.headers();

@@ -2,7 +2,7 @@ package io.weir.node.filter.adapt;
 
 import io.weir.config.model.Api;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.node.decide.route.Relocation;
+import io.weir.node.decide.route.LocationRewriter;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ final class VersionNaming {
     private final String clientVersion;
     private final String backendVersion;
     private final Optional<Rewrite> rewrite;
-    private final @Nullable Relocation relocation;
+    private final @Nullable LocationRewriter relocation;
 
     /**
      * @param own the client's version
@@ -27,7 +27,7 @@ final class VersionNaming {
         this.clientVersion = own.name();
         this.backendVersion = other.name();
         this.rewrite = other.rewrite();
-        this.relocation = Relocation.of(other.rewrite().orElse(null));
+        this.relocation = LocationRewriter.of(other.rewrite().orElse(null));
     }
 
     Api.By by() {

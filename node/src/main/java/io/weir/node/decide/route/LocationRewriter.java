@@ -4,21 +4,21 @@ import io.weir.config.model.Route.Rewrite;
 import org.jspecify.annotations.Nullable;
 
 /** Reverses a route's path rewrite in response URLs, like nginx's proxy_redirect. Immutable. */
-public final class Relocation {
+public final class LocationRewriter {
     private final String prefix;
     private final String replacement;
     /** Whether the replacement lies under the prefix, so that an upstream path can start with both. */
     private final boolean nested;
 
-    private Relocation(Rewrite rewrite) {
+    private LocationRewriter(Rewrite rewrite) {
         this.prefix = bare(rewrite.prefix());
         this.replacement = bare(rewrite.replacement());
         this.nested = prefix.isEmpty() || isUnder(replacement, prefix);
     }
 
     /** Null if response URLs are not rewritten. */
-    public static @Nullable Relocation of(@Nullable Rewrite rewrite) {
-        return rewrite == null || !rewrite.mapsLocation() ? null : new Relocation(rewrite);
+    public static @Nullable LocationRewriter of(@Nullable Rewrite rewrite) {
+        return rewrite == null || !rewrite.mapsLocation() ? null : new LocationRewriter(rewrite);
     }
 
     private static String bare(String path) {
