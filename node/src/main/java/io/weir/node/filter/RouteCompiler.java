@@ -15,7 +15,7 @@ import io.weir.node.decide.route.GuardedRoute.Guards;
 import io.weir.node.decide.route.PathGuards;
 import io.weir.node.decide.route.RouteTable;
 import io.weir.node.decide.route.RouteTable.RouteSpec;
-import io.weir.node.decide.route.VersionChoice;
+import io.weir.node.decide.route.VersionSelector;
 import io.weir.node.filter.adapt.AdaptedVersion;
 import io.weir.node.filter.adapt.VersionNameFilter;
 import io.weir.node.filter.auth.AuthenticationState;
@@ -196,7 +196,7 @@ final class RouteCompiler {
         int unknown = plans.size();
         guarded.add(GuardedRoute.local(Set.of(Guards.REJECTS), chain.opensAll()));
         plans.add(unknownVersion(api, names));
-        VersionChoice choice = new VersionChoice(api.versioning(), names, first, byDefault, unknown);
+        VersionSelector choice = new VersionSelector(api.versioning(), names, first, byDefault, unknown);
         specs.add(new RouteSpec(everything, unknown, choice));
     }
 

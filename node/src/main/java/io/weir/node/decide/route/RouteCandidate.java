@@ -21,7 +21,7 @@ final class RouteCandidate implements RouteSelector, Comparable<RouteCandidate> 
     private static final String[] NO_TEXTS = {};
 
     private final int route;
-    private final @Nullable VersionChoice versions;
+    private final @Nullable VersionSelector versions;
     private final int methodBits;
     private final String[] otherMethods;
     private final String[] listeners;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class VersionChoiceTest {
+final class VersionSelectorTest {
     private static final List<String> NAMES = List.of("v1", "v2", "2024-06");
     private static final int FIRST = 10;
     private static final int DEFAULT = 19;
@@ -104,12 +104,12 @@ final class VersionChoiceTest {
     @Test
     void withoutADefaultARequestThatNamesNoneFindsNothing() {
         Api.Versioning versioning = new Api.Versioning(Api.By.HEADER, "X-Version");
-        VersionChoice choice = new VersionChoice(versioning, NAMES, FIRST, RouteTable.NONE, UNKNOWN);
+        VersionSelector choice = new VersionSelector(versioning, NAMES, FIRST, RouteTable.NONE, UNKNOWN);
         assertThat(choice.choose(TestHead.of("GET /a"))).isEqualTo(RouteTable.NONE);
     }
 
     private static String choose(Api.By by, String name, String head) {
-        VersionChoice choice = new VersionChoice(new Api.Versioning(by, name), NAMES, FIRST, DEFAULT, UNKNOWN);
+        VersionSelector choice = new VersionSelector(new Api.Versioning(by, name), NAMES, FIRST, DEFAULT, UNKNOWN);
         int route = choice.choose(TestHead.of(head));
         return route == DEFAULT ? "default" : route == UNKNOWN ? "unknown" : NAMES.get(route - FIRST);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Selects an API version by header, query parameter or media type. Path versions are ordinary routes. Immutable. */
-public final class VersionChoice {
+public final class VersionSelector {
     private static final HeaderName ACCEPT = HeaderName.of("accept");
     private static final HeaderName CONTENT_TYPE = HeaderName.of("content-type");
 
@@ -28,7 +28,7 @@ public final class VersionChoice {
      * @param byDefault the route when the request names none, or {@link RouteTable#NONE}
      * @param unknown the route when the request names one that is not there
      */
-    public VersionChoice(Api.Versioning versioning, List<String> names, int firstRoute, int byDefault, int unknown) {
+    public VersionSelector(Api.Versioning versioning, List<String> names, int firstRoute, int byDefault, int unknown) {
         this.by = versioning.by();
         this.field = by == Api.By.MEDIA_TYPE ? ACCEPT : HeaderName.of(versioning.name());
         this.parameter = versioning.name().getBytes(StandardCharsets.UTF_8);
