@@ -1,7 +1,7 @@
 package io.weir.node.control.replay;
 
 import io.weir.node.decide.signature.SeenMarks;
-import io.weir.node.decide.signature.SeenMarks.Ballot;
+import io.weir.node.decide.signature.SeenMarks.ReplayVote;
 import io.weir.node.state.Replays;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class ReplayAgent {
     private boolean member;
 
     /** A vote in progress. */
-    private record Open(long number, Ballot ballot, long begunNanos, ReplayCommand.Show asked) {}
+    private record Open(long number, ReplayVote ballot, long begunNanos, ReplayCommand.Show asked) {}
 
     private ReplayAgent(ActorContext<ReplayCommand> context, Duration longestWait, AtomicInteger remembered) {
         longestWaitNanos = longestWait.toNanos();
@@ -122,7 +122,7 @@ final class ReplayAgent {
                 mark.untilSeconds(),
                 number,
                 self);
-        Ballot ballot = new Ballot(members(), askOthers(question) + 1);
+        ReplayVote ballot = new ReplayVote(members(), askOthers(question) + 1);
         Open open = new Open(number, ballot, System.nanoTime(), show);
         ballots.put(number, open);
         byAge.add(open);
@@ -168,7 +168,7 @@ final class ReplayAgent {
         if (!member) {
             return ReplayMessage.Vote.ABSTAINS;
         }
-        SeenMarks.Vote vote = marks.show(shown.high(), shown.low(), shown.created(), shown.latest(), shown.until());
+        SeenMarks.Vote vote = marks.vote(shown.high(), shown.low(), shown.created(), shown.latest(), shown.until());
         remembered.set(marks.size());
         return ReplayMessage.Vote.valueOf(vote.name());
     }
@@ -187,20 +187,20 @@ final class ReplayAgent {
 
     private void take(Open open, ReplayMessage.Vote vote) {
         open.ballot().take(SeenMarks.Vote.valueOf(vote.name()));
-        Ballot.Result result = open.ballot().result();
-        if (result != Ballot.Result.OPEN) {
+        ReplayVote.Result result = open.ballot().result();
+        if (result != ReplayVote.Result.OPEN) {
             end(open, result);
         }
     }
 
-    private void end(Open open, Ballot.Result result) {
+    private void end(Open open, ReplayVote.Result result) {
         if (ballots.remove(open.number()) != null) {
             Replays.Seen seen = seen(result);
             open.asked().loop().execute(() -> open.asked().then().accept(seen));
         }
     }
 
-    private static Replays.Seen seen(Ballot.Result result) {
+    private static Replays.Seen seen(ReplayVote.Result result) {
         return switch (result) {
             case NEW -> Replays.Seen.FIRST;
             case SEEN -> Replays.Seen.AGAIN;
@@ -217,7 +217,7 @@ final class ReplayAgent {
                 break;
             }
             byAge.remove();
-            end(oldest, oldest.ballot().atLast());
+            end(oldest, oldest.ballot().finalResult());
         }
         return Behaviors.same();
     }

@@ -44,7 +44,7 @@ public final class ContentDigest {
     }
 
     /** Checks {@code Digest} (RFC 3230) with the same rules. */
-    public static boolean matchesOld(@Nullable String field, byte[] body) {
+    public static boolean matchesLegacy(@Nullable String field, byte[] body) {
         int known = 0;
         for (String digest : field == null ? new String[0] : field.split(",", -1)) {
             int equals = digest.indexOf('=');

@@ -160,7 +160,7 @@ public record HmacInput(String keyId, String algorithm, List<String> headers, by
      * @param skewSeconds the maximum age of the signed date
      * @param aheadSeconds how far it may be in the future
      */
-    public record HmacTerms(List<String> headers, long skewSeconds, long aheadSeconds) {
+    public record HmacRequirements(List<String> headers, long skewSeconds, long aheadSeconds) {
         /** Returned by {@link #date} for a missing or invalid date. */
         public static final long UNDATED = Long.MIN_VALUE;
 

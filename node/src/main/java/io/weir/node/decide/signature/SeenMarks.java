@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * The marks of single-use signed requests that this node has seen. It votes "first" only once per mark; with a majority
- * vote that makes replay detection exact across the cluster (see {@link Ballot}). Not thread-safe.
+ * vote that makes replay detection exact across the cluster (see {@link ReplayVote}). Not thread-safe.
  */
 public final class SeenMarks {
     private static final long SLICE_SECONDS = 16;
@@ -51,7 +51,7 @@ public final class SeenMarks {
      * @param createdSeconds the request's creation time, on a clock up to {@code latestSeconds} ahead
      * @param untilSeconds how long it must be retained
      */
-    public Vote show(long high, long low, long createdSeconds, long latestSeconds, long untilSeconds) {
+    public Vote vote(long high, long low, long createdSeconds, long latestSeconds, long untilSeconds) {
         Mark mark = new Mark(high, low);
         if (marks.containsKey(mark)) {
             return Vote.AGAIN;
@@ -87,7 +87,7 @@ public final class SeenMarks {
      * replied, none has seen it and all that did not abstain voted "first"; otherwise a two-node cluster with a new node
      * would reject everything. Not thread-safe.
      */
-    public static final class Ballot {
+    public static final class ReplayVote {
         private final int members;
         private int awaited;
         private int first;
@@ -106,7 +106,7 @@ public final class SeenMarks {
          * @param members the cluster size
          * @param asked the number that can reply
          */
-        public Ballot(int members, int asked) {
+        public ReplayVote(int members, int asked) {
             this.members = members;
             this.awaited = asked;
         }
@@ -123,11 +123,11 @@ public final class SeenMarks {
             if (again > 0) {
                 return Result.SEEN;
             }
-            return awaited > 0 ? Result.OPEN : atLast();
+            return awaited > 0 ? Result.OPEN : finalResult();
         }
 
         /** The result once waiting has ended. */
-        public Result atLast() {
+        public Result finalResult() {
             if (again > 0) {
                 return Result.SEEN;
             }

@@ -48,14 +48,14 @@ public record SignatureInput(
     }
 
     /** The result of parsing the two headers. */
-    public sealed interface Reading {
+    public sealed interface ParseOutcome {
         /** No signature matches the policy. */
-        record None() implements Reading {}
+        record None() implements ParseOutcome {}
 
-        record Malformed() implements Reading {}
+        record Malformed() implements ParseOutcome {}
 
         /** @param found in their order, at least one */
-        record Some(List<SignatureInput> found) implements Reading {}
+        record Some(List<SignatureInput> found) implements ParseOutcome {}
     }
 
     /**
@@ -66,26 +66,26 @@ public record SignatureInput(
      * @param label the required label; empty for any
      * @param tag the required tag; empty for any
      */
-    public static Reading read(String inputs, String signatures, String label, String tag) {
+    public static ParseOutcome read(String inputs, String signatures, String label, String tag) {
         if (inputs.length() > MAX_LENGTH || signatures.length() > MAX_LENGTH) {
-            return new Reading.Malformed();
+            return new ParseOutcome.Malformed();
         }
         Map<String, Member> said = StructuredField.dictionary(inputs, Rules.UNIQUE_KEYS);
         Map<String, Member> made = StructuredField.dictionary(signatures, Rules.UNIQUE_KEYS);
         if (said == null || made == null || said.size() > MAX_SIGNATURES || made.size() > MAX_SIGNATURES) {
-            return new Reading.Malformed();
+            return new ParseOutcome.Malformed();
         }
         List<SignatureInput> found = new ArrayList<>(1);
         for (Map.Entry<String, Member> entry : said.entrySet()) {
             if (isMeant(entry.getKey(), entry.getValue(), label, tag)) {
                 SignatureInput one = of(entry.getKey(), entry.getValue(), made.get(entry.getKey()));
                 if (one == null) {
-                    return new Reading.Malformed();
+                    return new ParseOutcome.Malformed();
                 }
                 found.add(one);
             }
         }
-        return found.isEmpty() ? new Reading.None() : new Reading.Some(found);
+        return found.isEmpty() ? new ParseOutcome.None() : new ParseOutcome.Some(found);
     }
 
     private static boolean isMeant(String found, Member member, String label, String tag) {
@@ -202,7 +202,8 @@ public record SignatureInput(
      * @param components required components; {@code content-digest} only with a body
      * @param maxAgeSeconds since {@code created}
      */
-    public record SignatureTerms(List<String> components, long maxAgeSeconds, long leewaySeconds, boolean needsNonce) {
+    public record SignatureRequirements(
+            List<String> components, long maxAgeSeconds, long leewaySeconds, boolean needsNonce) {
         /** The maximum validity window of a signature, in seconds. */
         public long validitySeconds() {
             return maxAgeSeconds + 2 * leewaySeconds;

@@ -3,7 +3,7 @@ package io.weir.node.filter.auth;
 import io.weir.config.model.Credential;
 import io.weir.node.decide.signature.ContentDigest;
 import io.weir.node.decide.signature.HmacInput;
-import io.weir.node.decide.signature.HmacInput.HmacTerms;
+import io.weir.node.decide.signature.HmacInput.HmacRequirements;
 import io.weir.node.decide.signature.SignedRequest;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
@@ -31,7 +31,7 @@ final class HmacAuthenticator implements Authenticator {
     private static final long MAX_AHEAD_ONCE = 10;
 
     private final Credential.Hmac policy;
-    private final HmacTerms terms;
+    private final HmacRequirements terms;
     private final SignatureKeys keys;
     private final AuthenticatorContext parts;
 
@@ -40,7 +40,7 @@ final class HmacAuthenticator implements Authenticator {
         this.parts = parts;
         long skew = policy.clockSkew().toSeconds();
         long ahead = policy.replay() == Credential.Replay.REFUSE ? Math.min(skew, MAX_AHEAD_ONCE) : skew;
-        terms = new HmacTerms(policy.headers(), skew, ahead);
+        terms = new HmacRequirements(policy.headers(), skew, ahead);
         keys = new SignatureKeys(parts, EnumSet.copyOf(policy.algorithms()), "hmac");
     }
 
@@ -93,7 +93,7 @@ final class HmacAuthenticator implements Authenticator {
         String digest = request.field("content-digest");
         return !old && !current
                 ? null
-                : body -> (!old || ContentDigest.matchesOld(oldDigest, body))
+                : body -> (!old || ContentDigest.matchesLegacy(oldDigest, body))
                         && (!current || ContentDigest.matches(digest, body));
     }
 
@@ -101,7 +101,7 @@ final class HmacAuthenticator implements Authenticator {
         if (policy.replay() != Credential.Replay.REFUSE) {
             return null;
         }
-        long date = HmacTerms.date(input, request);
+        long date = HmacRequirements.date(input, request);
         return ReplayMarks.of(input.keyId(), base, date, terms.aheadSeconds(), date + terms.skewSeconds() + 1);
     }
 

@@ -5,7 +5,7 @@ import io.weir.config.model.Credential.Replay;
 import io.weir.node.decide.signature.ContentDigest;
 import io.weir.node.decide.signature.SignatureInput;
 import io.weir.node.decide.signature.SignatureInput.SignatureBase;
-import io.weir.node.decide.signature.SignatureInput.SignatureTerms;
+import io.weir.node.decide.signature.SignatureInput.SignatureRequirements;
 import io.weir.node.decide.signature.SignedRequest;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
@@ -29,7 +29,7 @@ final class SignatureAuthenticator implements Authenticator {
     private static final HeaderName SIGNATURE = HeaderName.of("signature");
 
     private final Credential.Signature policy;
-    private final SignatureTerms terms;
+    private final SignatureRequirements terms;
     private final SignatureKeys keys;
     private final AuthenticatorContext parts;
     private final String acceptSignature;
@@ -37,7 +37,7 @@ final class SignatureAuthenticator implements Authenticator {
     SignatureAuthenticator(Credential.Signature policy, AuthenticatorContext parts) {
         this.policy = policy;
         this.parts = parts;
-        terms = new SignatureTerms(
+        terms = new SignatureRequirements(
                 policy.components(),
                 policy.maxAge().toSeconds(),
                 policy.leeway().toSeconds(),
@@ -69,10 +69,10 @@ final class SignatureAuthenticator implements Authenticator {
         if (inputs == null || signatures == null) {
             return Result.WRONG;
         }
-        SignatureInput.Reading reading = SignatureInput.read(
+        SignatureInput.ParseOutcome reading = SignatureInput.read(
                 inputs, signatures, policy.label().orElse(""), policy.tag().orElse(""));
-        if (!(reading instanceof SignatureInput.Reading.Some some)) {
-            return reading instanceof SignatureInput.Reading.None ? Result.ABSENT : Result.WRONG;
+        if (!(reading instanceof SignatureInput.ParseOutcome.Some some)) {
+            return reading instanceof SignatureInput.ParseOutcome.None ? Result.ABSENT : Result.WRONG;
         }
         return authenticate(exchange, later, request, choose(some.found()));
     }
@@ -139,9 +139,9 @@ final class SignatureAuthenticator implements Authenticator {
             return;
         }
         SignedRequest request = new SignedRequest(exchange.head(), exchange.isSecure());
-        SignatureInput.Reading reading = SignatureInput.read(
+        SignatureInput.ParseOutcome reading = SignatureInput.read(
                 String.valueOf(request.field("signature-input")), String.valueOf(request.field("signature")), "", "");
-        if (reading instanceof SignatureInput.Reading.Some some
+        if (reading instanceof SignatureInput.ParseOutcome.Some some
                 && some.found().stream().anyMatch(one -> keys.contains(one.keyId()))) {
             take(exchange);
         }

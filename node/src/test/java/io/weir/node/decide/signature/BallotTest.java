@@ -2,8 +2,8 @@ package io.weir.node.decide.signature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.signature.SeenMarks.Ballot;
-import io.weir.node.decide.signature.SeenMarks.Ballot.Result;
+import io.weir.node.decide.signature.SeenMarks.ReplayVote;
+import io.weir.node.decide.signature.SeenMarks.ReplayVote.Result;
 import io.weir.node.decide.signature.SeenMarks.Vote;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,7 +39,7 @@ final class BallotTest {
         "5, FFF, NEW,       a majority",
     })
     void aMajorityMustSayThatItIsNew(int members, String votes, Result result, String reason) {
-        Ballot ballot = new Ballot(members, votes.length());
+        ReplayVote ballot = new ReplayVote(members, votes.length());
         for (int i = 0; i < votes.length(); i++) {
             char vote = votes.charAt(i);
             assertThat(ballot.result()).isEqualTo(Result.OPEN);
@@ -50,7 +50,7 @@ final class BallotTest {
 
     @Test
     void whoeverHasSeenItNeedNotWaitForTheOthers() {
-        Ballot ballot = new Ballot(3, 3);
+        ReplayVote ballot = new ReplayVote(3, 3);
         ballot.take(Vote.AGAIN);
         assertThat(ballot.result()).isEqualTo(Result.SEEN);
     }
@@ -58,19 +58,19 @@ final class BallotTest {
     @Test
     void aNodeSaysFirstOnceAndForgetsWhenItMay() {
         SeenMarks marks = new SeenMarks(1000, 3);
-        assertThat(marks.show(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
-        assertThat(marks.show(1, 1, 1100, 10, 1200)).isEqualTo(Vote.AGAIN);
-        assertThat(marks.show(1, 2, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
-        assertThat(marks.show(1, 3, 1010, 10, 1200)).as("made before it began").isEqualTo(Vote.ABSTAINS);
-        assertThat(marks.show(1, 3, 1011, 10, 1300)).isEqualTo(Vote.FIRST);
-        assertThat(marks.show(1, 4, 1100, 10, 1200)).as("full").isEqualTo(Vote.FULL);
+        assertThat(marks.vote(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
+        assertThat(marks.vote(1, 1, 1100, 10, 1200)).isEqualTo(Vote.AGAIN);
+        assertThat(marks.vote(1, 2, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
+        assertThat(marks.vote(1, 3, 1010, 10, 1200)).as("made before it began").isEqualTo(Vote.ABSTAINS);
+        assertThat(marks.vote(1, 3, 1011, 10, 1300)).isEqualTo(Vote.FIRST);
+        assertThat(marks.vote(1, 4, 1100, 10, 1200)).as("full").isEqualTo(Vote.FULL);
         marks.forget(1200);
-        assertThat(marks.show(1, 1, 1100, 10, 1200))
+        assertThat(marks.vote(1, 1, 1100, 10, 1200))
                 .as("not before its time is over")
                 .isEqualTo(Vote.AGAIN);
         marks.forget(1216);
         assertThat(marks.size()).isEqualTo(1);
-        assertThat(marks.show(1, 3, 1100, 10, 1300)).isEqualTo(Vote.AGAIN);
+        assertThat(marks.vote(1, 3, 1100, 10, 1300)).isEqualTo(Vote.AGAIN);
         marks.forget(1317);
         assertThat(marks.size()).isZero();
     }
@@ -78,12 +78,12 @@ final class BallotTest {
     @Test
     void whatANodeHasForgottenByItsClockIsNotNewToAnotherWhoseClockIsBehind() {
         SeenMarks marks = new SeenMarks(1000, 3);
-        assertThat(marks.show(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
+        assertThat(marks.vote(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
         marks.forget(1216);
         assertThat(marks.size()).isZero();
-        assertThat(marks.show(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FULL);
+        assertThat(marks.vote(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FULL);
         marks.forget(900);
-        assertThat(marks.show(1, 1, 1100, 10, 1200))
+        assertThat(marks.vote(1, 1, 1100, 10, 1200))
                 .as("its clock was set back")
                 .isEqualTo(Vote.FULL);
     }
@@ -93,8 +93,8 @@ final class BallotTest {
         SeenMarks marks = new SeenMarks(1000, 3);
         marks.begin(1050);
         marks.begin(900);
-        assertThat(marks.show(1, 1, 1060, 10, 1200)).isEqualTo(Vote.ABSTAINS);
-        assertThat(marks.show(1, 1, 1061, 10, 1200)).isEqualTo(Vote.FIRST);
+        assertThat(marks.vote(1, 1, 1060, 10, 1200)).isEqualTo(Vote.ABSTAINS);
+        assertThat(marks.vote(1, 1, 1061, 10, 1200)).isEqualTo(Vote.FIRST);
     }
 
     /**
@@ -119,8 +119,8 @@ final class BallotTest {
                     nodes.set(one, new SeenMarks(now, 1000));
                 }
                 List<Integer> asked = List.of(random.nextInt(3), random.nextInt(3));
-                List<Ballot> ballots =
-                        asked.stream().map(mark -> new Ballot(size, size)).toList();
+                List<ReplayVote> ballots =
+                        asked.stream().map(mark -> new ReplayVote(size, size)).toList();
                 List<int[]> messages = new ArrayList<>();
                 for (int i = 0; i < 2 * size; i++) {
                     messages.add(new int[] {i % 2, i / 2});
@@ -129,11 +129,11 @@ final class BallotTest {
                 for (int[] message : messages) {
                     if (random.nextInt(4) > 0) {
                         int mark = asked.get(message[0]);
-                        ballots.get(message[0]).take(nodes.get(message[1]).show(0, mark, 90, 0, 1000));
+                        ballots.get(message[0]).take(nodes.get(message[1]).vote(0, mark, 90, 0, 1000));
                     }
                 }
                 for (int i = 0; i < 2; i++) {
-                    if (ballots.get(i).atLast() == Result.NEW) {
+                    if (ballots.get(i).finalResult() == Result.NEW) {
                         found.merge(asked.get(i), 1, Integer::sum);
                     }
                 }

@@ -48,6 +48,6 @@ final class ContentDigestTest {
                 "none | false | no field",
             })
     void anOldDigestIsCompared(String field, boolean matches, String reason) {
-        assertThat(ContentDigest.matchesOld(field, BODY)).as(reason).isEqualTo(matches);
+        assertThat(ContentDigest.matchesLegacy(field, BODY)).as(reason).isEqualTo(matches);
     }
 }

@@ -129,8 +129,8 @@ final class SignedRequestTest {
     }
 
     private static SignatureInput one(String input) {
-        SignatureInput.Reading reading = SignatureInput.read(input, "a=:AAAA:", "", "");
-        assertThat(reading).as(input).isInstanceOf(SignatureInput.Reading.Some.class);
-        return ((SignatureInput.Reading.Some) reading).found().get(0);
+        SignatureInput.ParseOutcome reading = SignatureInput.read(input, "a=:AAAA:", "", "");
+        assertThat(reading).as(input).isInstanceOf(SignatureInput.ParseOutcome.Some.class);
+        return ((SignatureInput.ParseOutcome.Some) reading).found().get(0);
     }
 }

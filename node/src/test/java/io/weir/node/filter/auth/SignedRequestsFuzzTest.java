@@ -60,7 +60,7 @@ final class SignedRequestsFuzzTest {
                 SignatureInput.read(one, other, random.nextBoolean() ? "" : "sig1", random.nextBoolean() ? "" : "a");
                 HmacInput.parse(one);
                 assertThat(ContentDigest.matches(one, new byte[0])).isFalse();
-                assertThat(ContentDigest.matchesOld(one, new byte[0])).isFalse();
+                assertThat(ContentDigest.matchesLegacy(one, new byte[0])).isFalse();
             } catch (RuntimeException e) {
                 throw new AssertionError("seed " + seed + ": " + one, e);
             }

@@ -181,8 +181,8 @@ final class Rfc9421ExamplesTest {
     }
 
     private static SignatureInput read(String input, String signature) {
-        SignatureInput.Reading reading = SignatureInput.read(input, signature, "", "");
-        assertThat(reading).isInstanceOf(SignatureInput.Reading.Some.class);
-        return ((SignatureInput.Reading.Some) reading).found().get(0);
+        SignatureInput.ParseOutcome reading = SignatureInput.read(input, signature, "", "");
+        assertThat(reading).isInstanceOf(SignatureInput.ParseOutcome.Some.class);
+        return ((SignatureInput.ParseOutcome.Some) reading).found().get(0);
     }
 }
