@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SignatureInput(
         String label,
-        List<Component> components,
+        List<SignatureComponent> components,
         long created,
         long expires,
         String nonce,
@@ -103,7 +103,7 @@ public record SignatureInput(
                 || list.items().size() > MAX_COMPONENTS) {
             return null;
         }
-        List<Component> components = components(list);
+        List<SignatureComponent> components = components(list);
         Map<String, Bare> parameters = list.parameters();
         Bare created = parameters.get("created");
         Bare expires = parameters.get("expires");
@@ -128,11 +128,11 @@ public record SignatureInput(
     }
 
     /** Null if a component is duplicated (§2) or cannot be verified. */
-    private static @Nullable List<Component> components(InnerList list) {
-        List<Component> components = new ArrayList<>(list.items().size());
+    private static @Nullable List<SignatureComponent> components(InnerList list) {
+        List<SignatureComponent> components = new ArrayList<>(list.items().size());
         Set<String> seen = new HashSet<>();
         for (Item item : list.items()) {
-            Component component = Component.of(item);
+            SignatureComponent component = SignatureComponent.of(item);
             if (component == null || !seen.add(component.identifier())) {
                 return null;
             }
@@ -163,7 +163,7 @@ public record SignatureInput(
 
     /** Whether {@code name} is covered as a whole. */
     public boolean covers(String name) {
-        for (Component component : components) {
+        for (SignatureComponent component : components) {
             if (component.name().equals(name) && component.isWhole()) {
                 return true;
             }
@@ -184,7 +184,7 @@ public record SignatureInput(
         /** The signature base (RFC 9421 §2.5); null if the request lacks a covered component. */
         public static byte @Nullable [] of(SignatureInput input, SignedRequest request) {
             StringBuilder base = new StringBuilder(512);
-            for (Component component : input.components()) {
+            for (SignatureComponent component : input.components()) {
                 String value = request.value(component);
                 if (value == null) {
                     return null;

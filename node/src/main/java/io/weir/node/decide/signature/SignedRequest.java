@@ -25,11 +25,11 @@ public record SignedRequest(RequestHead head, boolean secure) {
 
     /** The component's value; null if absent or ambiguous. */
     @Nullable
-    String value(Component component) {
+    String value(SignatureComponent component) {
         return component.name().startsWith("@") ? derived(component) : field(component);
     }
 
-    private @Nullable String derived(Component component) {
+    private @Nullable String derived(SignatureComponent component) {
         return switch (component.name()) {
             case "@method" -> head.methodText();
             case "@target-uri" -> scheme() + "://" + authority() + target();
@@ -64,8 +64,8 @@ public record SignedRequest(RequestHead head, boolean secure) {
         return usual ? host : host + port;
     }
 
-    private @Nullable String field(Component component) {
-        if (component.form() == Component.Form.BYTES) {
+    private @Nullable String field(SignatureComponent component) {
+        if (component.form() == SignatureComponent.Form.BYTES) {
             return isOverruled(component.name()) ? null : FieldForms.bytes(head, HeaderName.of(component.name()));
         }
         String value = field(component.name());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the dictionary member ({@link Form#KEY}) or query parameter name; otherwise empty
  * @param identifier as in the signature base
  */
-record Component(String name, Form form, String key, String identifier) {
+record SignatureComponent(String name, Form form, String key, String identifier) {
     private static final Set<String> DERIVED =
             Set.of("@method", "@target-uri", "@authority", "@scheme", "@request-target", "@path", "@query");
 
@@ -34,7 +34,7 @@ record Component(String name, Form form, String key, String identifier) {
      * Null if it cannot be verified here: {@code @status} and {@code req} apply to responses, and {@code tr} to
      * trailers, which arrive after the decision.
      */
-    static @Nullable Component of(Item item) {
+    static @Nullable SignatureComponent of(Item item) {
         if (!item.bare().isString()) {
             return null;
         }
@@ -45,16 +45,16 @@ record Component(String name, Form form, String key, String identifier) {
         return isField(name) ? field(name, item) : null;
     }
 
-    private static @Nullable Component derived(String name, Item item) {
+    private static @Nullable SignatureComponent derived(String name, Item item) {
         Map<String, Bare> parameters = item.parameters();
         if (name.equals("@query-param")) {
             Bare parameter = parameters.get("name");
             return parameters.size() == 1 && parameter != null && parameter.isString()
-                    ? new Component(name, Form.PLAIN, parameter.string(), item.serialized())
+                    ? new SignatureComponent(name, Form.PLAIN, parameter.string(), item.serialized())
                     : null;
         }
         return DERIVED.contains(name) && parameters.isEmpty()
-                ? new Component(name, Form.PLAIN, "", item.serialized())
+                ? new SignatureComponent(name, Form.PLAIN, "", item.serialized())
                 : null;
     }
 
@@ -69,7 +69,7 @@ record Component(String name, Form form, String key, String identifier) {
         return !name.isEmpty();
     }
 
-    private static @Nullable Component field(String name, Item item) {
+    private static @Nullable SignatureComponent field(String name, Item item) {
         Form form = Form.PLAIN;
         String key = "";
         for (Map.Entry<String, Bare> parameter : item.parameters().entrySet()) {
@@ -82,7 +82,7 @@ record Component(String name, Form form, String key, String identifier) {
             form = form == Form.KEY ? Form.KEY : asked;
             key = asked == Form.KEY ? parameter.getValue().string() : key;
         }
-        return new Component(name, form, key, item.serialized());
+        return new SignatureComponent(name, form, key, item.serialized());
     }
 
     private static @Nullable Form form(String parameter, Bare value) {
