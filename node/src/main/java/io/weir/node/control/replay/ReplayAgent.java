@@ -1,7 +1,7 @@
 package io.weir.node.control.replay;
 
-import io.weir.node.decide.signature.SeenMarks;
-import io.weir.node.decide.signature.SeenMarks.ReplayVote;
+import io.weir.node.decide.signature.ReplayCache;
+import io.weir.node.decide.signature.ReplayCache.ReplayVote;
 import io.weir.node.state.Replays;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
@@ -36,7 +36,7 @@ final class ReplayAgent {
     private static final Duration LOOK_AT_TIME = Duration.ofMillis(50);
     private static final Duration FORGET = Duration.ofSeconds(5);
 
-    private final SeenMarks marks = new SeenMarks(seconds(), MAX_MARKS);
+    private final ReplayCache marks = new ReplayCache(seconds(), MAX_MARKS);
     private final Map<Long, Open> ballots = new HashMap<>();
     private final Deque<Open> byAge = new ArrayDeque<>();
     private final ActorRef<ReplayMessage> self;
@@ -168,7 +168,7 @@ final class ReplayAgent {
         if (!member) {
             return ReplayMessage.Vote.ABSTAINS;
         }
-        SeenMarks.Vote vote = marks.vote(shown.high(), shown.low(), shown.created(), shown.latest(), shown.until());
+        ReplayCache.Vote vote = marks.vote(shown.high(), shown.low(), shown.created(), shown.latest(), shown.until());
         remembered.set(marks.size());
         return ReplayMessage.Vote.valueOf(vote.name());
     }
@@ -186,7 +186,7 @@ final class ReplayAgent {
     }
 
     private void take(Open open, ReplayMessage.Vote vote) {
-        open.ballot().take(SeenMarks.Vote.valueOf(vote.name()));
+        open.ballot().take(ReplayCache.Vote.valueOf(vote.name()));
         ReplayVote.Result result = open.ballot().result();
         if (result != ReplayVote.Result.OPEN) {
             end(open, result);

@@ -2,9 +2,9 @@ package io.weir.node.decide.signature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.decide.signature.SeenMarks.ReplayVote;
-import io.weir.node.decide.signature.SeenMarks.ReplayVote.Result;
-import io.weir.node.decide.signature.SeenMarks.Vote;
+import io.weir.node.decide.signature.ReplayCache.ReplayVote;
+import io.weir.node.decide.signature.ReplayCache.ReplayVote.Result;
+import io.weir.node.decide.signature.ReplayCache.Vote;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ final class BallotTest {
 
     @Test
     void aNodeSaysFirstOnceAndForgetsWhenItMay() {
-        SeenMarks marks = new SeenMarks(1000, 3);
+        ReplayCache marks = new ReplayCache(1000, 3);
         assertThat(marks.vote(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
         assertThat(marks.vote(1, 1, 1100, 10, 1200)).isEqualTo(Vote.AGAIN);
         assertThat(marks.vote(1, 2, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
@@ -77,7 +77,7 @@ final class BallotTest {
 
     @Test
     void whatANodeHasForgottenByItsClockIsNotNewToAnotherWhoseClockIsBehind() {
-        SeenMarks marks = new SeenMarks(1000, 3);
+        ReplayCache marks = new ReplayCache(1000, 3);
         assertThat(marks.vote(1, 1, 1100, 10, 1200)).isEqualTo(Vote.FIRST);
         marks.forget(1216);
         assertThat(marks.size()).isZero();
@@ -90,7 +90,7 @@ final class BallotTest {
 
     @Test
     void aNodeThatBeginsLaterKnowsNothingOfBefore() {
-        SeenMarks marks = new SeenMarks(1000, 3);
+        ReplayCache marks = new ReplayCache(1000, 3);
         marks.begin(1050);
         marks.begin(900);
         assertThat(marks.vote(1, 1, 1060, 10, 1200)).isEqualTo(Vote.ABSTAINS);
@@ -106,9 +106,9 @@ final class BallotTest {
         for (long seed = 0; seed < 3000; seed++) {
             Random random = new Random(seed);
             int size = 1 + random.nextInt(5);
-            List<SeenMarks> nodes = new ArrayList<>();
+            List<ReplayCache> nodes = new ArrayList<>();
             for (int i = 0; i < size; i++) {
-                nodes.add(new SeenMarks(0, 1000));
+                nodes.add(new ReplayCache(0, 1000));
             }
             Set<Integer> begunAnew = new HashSet<>();
             Map<Integer, Integer> found = new HashMap<>();
@@ -116,7 +116,7 @@ final class BallotTest {
                 if (random.nextInt(8) == 0 && begunAnew.size() < size / 2) {
                     int one = random.nextInt(size);
                     begunAnew.add(one);
-                    nodes.set(one, new SeenMarks(now, 1000));
+                    nodes.set(one, new ReplayCache(now, 1000));
                 }
                 List<Integer> asked = List.of(random.nextInt(3), random.nextInt(3));
                 List<ReplayVote> ballots =

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * The marks of single-use signed requests that this node has seen. It votes "first" only once per mark; with a majority
  * vote that makes replay detection exact across the cluster (see {@link ReplayVote}). Not thread-safe.
  */
-public final class SeenMarks {
+public final class ReplayCache {
     private static final long SLICE_SECONDS = 16;
 
     private final Map<Mark, Boolean> marks = new HashMap<>();
@@ -35,7 +35,7 @@ public final class SeenMarks {
      * @param begunSeconds when recording starts, in Unix time
      * @param most the capacity
      */
-    public SeenMarks(long begunSeconds, int most) {
+    public ReplayCache(long begunSeconds, int most) {
         this.begunSeconds = begunSeconds;
         this.most = most;
     }
