@@ -165,7 +165,7 @@ public final class ClusterTicketKeys implements TicketKeys {
         byte[] issuing = ring.issuing(now).map(TicketRing.Key::secret).orElse(new byte[0]);
         List<TicketKey> keys = new ArrayList<>();
         StringBuilder as = new StringBuilder();
-        for (TicketRing.Key key : ring.opening(now)) {
+        for (TicketRing.Key key : ring.decrypting(now)) {
             boolean issues = Arrays.equals(key.secret(), issuing);
             keys.add(ticketKey(key.secret(), issues));
             as.append(key.madeMillis()).append(issues ? "! " : " ");

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The shared TLS session ticket keys and their rotation. A key issues tickets for {@link #ISSUES} and decrypts them
- * until {@link #OPENS}; it lives no longer, because a leaked key exposes the sessions resumed with it. A new key starts
- * issuing after {@link #SPREADS}, when all nodes have it. Immutable.
+ * The shared TLS session ticket keys and their rotation. A key issues tickets for {@link #ISSUE_PERIOD} and decrypts them
+ * until {@link #LIFETIME}; it lives no longer, because a leaked key exposes the sessions resumed with it. A new key starts
+ * issuing after {@link #PROPAGATION_DELAY}, when all nodes have it. Immutable.
  *
  * @param keys newest first
  */
 public record TicketRing(List<Key> keys) {
     public static final TicketRing EMPTY = new TicketRing(List.of());
 
-    public static final Duration ISSUES = Duration.ofHours(8);
-    public static final Duration OPENS = Duration.ofHours(24);
+    public static final Duration ISSUE_PERIOD = Duration.ofHours(8);
+    public static final Duration LIFETIME = Duration.ofHours(24);
 
     /** Gossip takes a second or two; the rest allows for clock skew. */
-    public static final Duration SPREADS = Duration.ofSeconds(30);
+    public static final Duration PROPAGATION_DELAY = Duration.ofSeconds(30);
 
     private static final int SECRET_BYTES = 48;
 
@@ -52,7 +52,7 @@ public record TicketRing(List<Key> keys) {
 
     /** Whether a new key is due. A key dated in the future by a fast clock cannot block rotation forever. */
     public boolean isDue(long nowMillis) {
-        return keys.isEmpty() || Math.abs(nowMillis - keys.get(0).madeMillis()) >= ISSUES.toMillis();
+        return keys.isEmpty() || Math.abs(nowMillis - keys.get(0).madeMillis()) >= ISSUE_PERIOD.toMillis();
     }
 
     /** Adds a new key and drops expired ones. */
@@ -60,7 +60,7 @@ public record TicketRing(List<Key> keys) {
         List<Key> next = new ArrayList<>();
         next.add(new Key(nowMillis, secret));
         for (Key key : keys) {
-            if (Math.abs(nowMillis - key.madeMillis()) < OPENS.toMillis()) {
+            if (Math.abs(nowMillis - key.madeMillis()) < LIFETIME.toMillis()) {
                 next.add(key);
             }
         }
@@ -68,17 +68,17 @@ public record TicketRing(List<Key> keys) {
     }
 
     /** The keys that still decrypt tickets. */
-    public List<Key> opening(long nowMillis) {
+    public List<Key> decrypting(long nowMillis) {
         return keys.stream()
-                .filter(key -> nowMillis - key.madeMillis() < OPENS.toMillis())
+                .filter(key -> nowMillis - key.madeMillis() < LIFETIME.toMillis())
                 .toList();
     }
 
     /** The issuing key: the newest that has had time to propagate, or else the oldest. */
     public Optional<Key> issuing(long nowMillis) {
-        List<Key> opening = opening(nowMillis);
+        List<Key> opening = decrypting(nowMillis);
         Optional<Key> spread = opening.stream()
-                .filter(key -> nowMillis - key.madeMillis() >= SPREADS.toMillis())
+                .filter(key -> nowMillis - key.madeMillis() >= PROPAGATION_DELAY.toMillis())
                 .findFirst();
         return spread.isPresent() || opening.isEmpty() ? spread : Optional.of(opening.get(opening.size() - 1));
     }

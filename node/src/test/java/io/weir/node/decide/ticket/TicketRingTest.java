@@ -29,7 +29,7 @@ final class TicketRingTest {
     }
 
     private static List<Integer> opening(TicketRing ring, long now) {
-        return ring.opening(now).stream().map(key -> (int) key.secret()[0]).toList();
+        return ring.decrypting(now).stream().map(key -> (int) key.secret()[0]).toList();
     }
 
     @Test
@@ -54,7 +54,7 @@ final class TicketRingTest {
         for (int i = 1; i <= 20; i++) {
             ring = ring.with(secret(i), now);
             assertThat(ring.keys()).hasSizeLessThanOrEqualTo(3);
-            now += TicketRing.ISSUES.toMillis();
+            now += TicketRing.ISSUE_PERIOD.toMillis();
         }
         assertThat(opening(ring, now - 1)).containsExactly(20, 19, 18);
     }
