@@ -8,8 +8,8 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.tls.ClientHelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.decide.tls.HelloReader;
-import io.weir.node.decide.tls.HelloReader.HelloParseResult;
+import io.weir.node.decide.tls.ClientHelloParser;
+import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult;
 import io.weir.node.state.Snapshot.TcpPlan;
 import io.weir.node.state.TcpRecord.TcpEnd;
 import io.weir.node.state.UpstreamPlan;
@@ -99,7 +99,7 @@ final class SniRouter {
             }
             ByteBuf before = held;
             held = before == null ? in : DirectBuffers.join(before, in);
-            HelloParseResult reading = HelloReader.read(ByteBufUtil.getBytes(held));
+            HelloParseResult reading = ClientHelloParser.read(ByteBufUtil.getBytes(held));
             if (reading instanceof HelloParseResult.Complete complete) {
                 done = true;
                 introduction.route(complete.hello().serverName(), true);

@@ -10,8 +10,8 @@ import io.netty.handler.ssl.SslHandler;
 import io.weir.node.dataplane.loop.DirectBuffers;
 import io.weir.node.dataplane.tls.TlsResources.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
-import io.weir.node.decide.tls.HelloReader;
-import io.weir.node.decide.tls.HelloReader.HelloParseResult;
+import io.weir.node.decide.tls.ClientHelloParser;
+import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult;
 import io.weir.node.state.Recorder.TlsHandshake;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         }
         ByteBuf before = held;
         held = before == null ? in : DirectBuffers.join(before, in);
-        HelloParseResult reading = HelloReader.read(ByteBufUtil.getBytes(held));
+        HelloParseResult reading = ClientHelloParser.read(ByteBufUtil.getBytes(held));
         if (reading instanceof HelloParseResult.Complete complete) {
             choose(context, complete.hello());
         } else if (reading == HelloParseResult.Other.NOT_TLS) {

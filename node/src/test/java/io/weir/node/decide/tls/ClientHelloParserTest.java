@@ -3,8 +3,8 @@ package io.weir.node.decide.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.decide.tls.ClientHello.KeyType;
-import io.weir.node.decide.tls.HelloReader.HelloParseResult.Complete;
-import io.weir.node.decide.tls.HelloReader.HelloParseResult.Other;
+import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult.Complete;
+import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult.Other;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class HelloReaderTest {
+class ClientHelloParserTest {
     /** As Java's client says it. */
     private static byte[] hello(String host, String[] versions, String[] suites, String... protocols) {
         try {
@@ -44,7 +44,7 @@ class HelloReaderTest {
     }
 
     private static ClientHello read(byte[] bytes) {
-        return ((Complete) HelloReader.read(bytes)).hello();
+        return ((Complete) ClientHelloParser.read(bytes)).hello();
     }
 
     private static final String[] BOTH = {"TLSv1.3", "TLSv1.2"};
@@ -78,7 +78,7 @@ class HelloReaderTest {
     void everyBeginningIsWaitedWith() {
         byte[] whole = hello("example.com", BOTH, new String[0], "http/1.1");
         for (int length = 0; length < whole.length; length++) {
-            assertThat(HelloReader.read(Arrays.copyOf(whole, length)))
+            assertThat(ClientHelloParser.read(Arrays.copyOf(whole, length)))
                     .as(length + " bytes")
                     .isEqualTo(Other.MORE);
         }
@@ -117,7 +117,7 @@ class HelloReaderTest {
         "1603014001, MALFORMED, a record longer than any"
     })
     void othersAreRecognised(String hex, Other expected, String why) {
-        assertThat(HelloReader.read(java.util.HexFormat.of().parseHex(hex)))
+        assertThat(ClientHelloParser.read(java.util.HexFormat.of().parseHex(hex)))
                 .as(why)
                 .isEqualTo(expected);
     }
@@ -129,7 +129,7 @@ class HelloReaderTest {
         for (byte next : new byte[] {20, 23, 0}) {
             byte[] more = Arrays.copyOf(whole, whole.length + 10);
             more[whole.length] = next;
-            assertThat(HelloReader.read(more)).isEqualTo(HelloReader.read(whole));
+            assertThat(ClientHelloParser.read(more)).isEqualTo(ClientHelloParser.read(whole));
         }
     }
 
@@ -144,7 +144,7 @@ class HelloReaderTest {
                 noise[random.nextInt(noise.length)] = (byte) random.nextInt(256);
             }
             try {
-                assertThat(HelloReader.read(noise)).isNotNull();
+                assertThat(ClientHelloParser.read(noise)).isNotNull();
             } catch (RuntimeException e) {
                 throw new AssertionError("seed " + seed + ", round " + round, e);
             }

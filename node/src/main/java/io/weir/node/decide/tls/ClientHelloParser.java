@@ -1,15 +1,15 @@
 package io.weir.node.decide.tls;
 
 import io.weir.node.decide.tls.ClientHello.KeyType;
-import io.weir.node.decide.tls.HelloReader.HelloParseResult.Complete;
-import io.weir.node.decide.tls.HelloReader.HelloParseResult.Other;
+import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult.Complete;
+import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult.Other;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** Parses a ClientHello from a connection's first bytes. Pure; one instance per hello. */
-public final class HelloReader {
+public final class ClientHelloParser {
     /** The size limit. Browser hellos with post-quantum keys have about 1,900 bytes. */
     public static final int MAX_BYTES = 16 * 1024;
 
@@ -31,7 +31,7 @@ public final class HelloReader {
     private String serverName = "";
     private boolean tls13;
 
-    private HelloReader(byte[] message) {
+    private ClientHelloParser(byte[] message) {
         bytes = message;
     }
 
@@ -52,7 +52,7 @@ public final class HelloReader {
             if (message.length < MESSAGE_HEAD + length) {
                 return received.length > 2 * MAX_BYTES ? Other.MALFORMED : Other.MORE;
             }
-            return new HelloReader(Arrays.copyOf(message, MESSAGE_HEAD + length)).hello();
+            return new ClientHelloParser(Arrays.copyOf(message, MESSAGE_HEAD + length)).hello();
         } catch (IndexOutOfBoundsException e) {
             return Other.MALFORMED;
         }
