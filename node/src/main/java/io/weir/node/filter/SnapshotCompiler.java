@@ -6,7 +6,7 @@ import io.weir.config.model.Listener;
 import io.weir.config.model.Listener.ListenerTcp;
 import io.weir.config.model.Upstream;
 import io.weir.config.size.HeapGuard.HeapFullException;
-import io.weir.node.decide.tls.NameTable;
+import io.weir.node.decide.tls.ServerNameTable;
 import io.weir.node.filter.auth.AuthenticationState;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Snapshot;
@@ -68,7 +68,8 @@ public final class SnapshotCompiler {
     private static TcpPlan plan(ListenerTcp tcp, Map<String, UpstreamPlan> upstreams) {
         Map<String, UpstreamPlan> byName = new HashMap<>();
         tcp.byName().forEach((name, upstream) -> byName.put(name, Objects.requireNonNull(upstreams.get(upstream))));
-        return new TcpPlan(new NameTable<>(byName), tcp.to().map(upstreams::get).orElse(null));
+        return new TcpPlan(
+                new ServerNameTable<>(byName), tcp.to().map(upstreams::get).orElse(null));
     }
 
     private Map<String, UpstreamPlan> upstreams(GatewayConfig document) {

@@ -2,7 +2,7 @@ package io.weir.node.state;
 
 import io.weir.config.model.GatewayConfig;
 import io.weir.config.model.Listener;
-import io.weir.node.decide.tls.NameTable;
+import io.weir.node.decide.tls.ServerNameTable;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public record Snapshot(
      * @param byName upstreams by SNI name
      * @param otherwise the default; null to reject
      */
-    public record TcpPlan(NameTable<UpstreamPlan> byName, @Nullable UpstreamPlan otherwise) {
+    public record TcpPlan(ServerNameTable<UpstreamPlan> byName, @Nullable UpstreamPlan otherwise) {
         /** Whether routing inspects the ClientHello. */
         public boolean readsNames() {
             return !byName.isEmpty();

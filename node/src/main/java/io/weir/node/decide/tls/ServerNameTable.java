@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  * Looks up a value by SNI name: exact match, then the longest wildcard, which matches one or more labels as in route
  * hosts. Used once per connection. Immutable.
  */
-public final class NameTable<T> {
+public final class ServerNameTable<T> {
     private static final String WILDCARD = "*.";
 
     private final Map<String, T> exact = new HashMap<>();
     private final Map<String, T> bySuffix = new HashMap<>();
 
     /** @param byName exact, or {@code *.example.com}; in lower case */
-    public NameTable(Map<String, T> byName) {
+    public ServerNameTable(Map<String, T> byName) {
         byName.forEach((name, value) -> {
             if (name.startsWith(WILDCARD)) {
                 bySuffix.put(name.substring(WILDCARD.length()), value);
