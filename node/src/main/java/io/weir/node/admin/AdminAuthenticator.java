@@ -94,14 +94,14 @@ final class AdminAuthenticator {
                 : issuer.holder(secret).thenApply(answer -> issued(answer, key, textOf(request), attempt));
     }
 
-    private AdminCaller issued(AdminIssuer.Answer answer, String key, String address, AuditEventBuilder attempt) {
-        if (answer instanceof AdminIssuer.Answer.Holder holder) {
+    private AdminCaller issued(AdminIssuer.Result answer, String key, String address, AuditEventBuilder attempt) {
+        if (answer instanceof AdminIssuer.Result.Holder holder) {
             return new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
         }
-        if (answer instanceof AdminIssuer.Answer.Unknown) {
+        if (answer instanceof AdminIssuer.Result.Unknown) {
             throw Errors.issuerUnavailable();
         }
-        if (answer instanceof AdminIssuer.Answer.NoRole holder) {
+        if (answer instanceof AdminIssuer.Result.NoRole holder) {
             attempt.from(OIDC_PREFIX + holder.name());
             attempt.markAudited();
             throw Errors.noRole(OIDC_PREFIX + holder.name());

@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -62,7 +62,7 @@ final class AdminLoginLimiter {
 
     void recordFailure(String key, long nowNanos) {
         byte[] bytes = HexFormat.of().parseHex(key);
-        LimitAnswer answer = new LimitAnswer();
+        LimitStatus answer = new LimitStatus();
         Limiter.Admission admission = limiter.admit(bytes, 0, bytes.length, nowNanos, answer);
         if (admission == Limiter.Admission.WAIT) {
             limiter.await(bytes, 0, bytes.length, executor, (later, said) -> decided(key, later, said));
@@ -71,7 +71,7 @@ final class AdminLoginLimiter {
         }
     }
 
-    private void decided(String key, Limiter.Admission admission, LimitAnswer answer) {
+    private void decided(String key, Limiter.Admission admission, LimitStatus answer) {
         if (admission != Limiter.Admission.DENIED) {
             return;
         }

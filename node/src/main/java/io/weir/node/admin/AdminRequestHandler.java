@@ -105,7 +105,7 @@ final class AdminRequestHandler {
             throw found.methods().isEmpty() ? noSuchPath(request) : noSuchMethod(found);
         }
         AdminRole needed = resource.role().orElse(AdminRole.ADMIN);
-        if (!caller.role().mayDo(needed)) {
+        if (!caller.role().includes(needed)) {
             attempt.markAudited();
             throw roleNeeded(caller, needed);
         }
@@ -127,7 +127,7 @@ final class AdminRequestHandler {
                     event.who(),
                     (event.outcome() + " " + event.problem()).strip());
         }
-        return ports.audit().note(event).thenApply(noted -> {
+        return ports.audit().append(event).thenApply(noted -> {
             HttpResponse named =
                     noted.id().isEmpty() ? answer : answer.addHeader(AdminResponses.header("Weir-Audit", noted.id()));
             // The action has taken effect, so only report that its audit entry is not replicated yet.

@@ -43,7 +43,7 @@ final class CacheResource {
         call.allowQuery();
         return AdminResponses.ok(new CachesReport(
                 desk.caughtUp(),
-                desk.figures().stream().map(CacheResource::report).toList()));
+                desk.stats().stream().map(CacheResource::report).toList()));
     }
 
     CompletionStage<HttpResponse> lookup(AdminRequest call) {

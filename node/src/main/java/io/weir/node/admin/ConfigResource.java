@@ -81,7 +81,7 @@ final class ConfigResource {
 
     /** Admins get the text as submitted. Others get a copy without comments, which may hold secrets. */
     private static HttpResponse shown(String text, ConfigFormat form, AdminRequest call) {
-        boolean isAdmin = call.caller().role().mayDo(AdminRole.ADMIN);
+        boolean isAdmin = call.caller().role().includes(AdminRole.ADMIN);
         String shown = isAdmin && form == ConfigFormat.of(text)
                 ? text
                 : form.copy(text, isAdmin ? ConfigText.Secrets.SHOWN : ConfigText.Secrets.HIDDEN);

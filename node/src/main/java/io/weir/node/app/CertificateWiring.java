@@ -50,7 +50,7 @@ record CertificateWiring(
     /** @throws IOException when the cluster's secret cannot be read */
     static Sealing sealing(NodeSettings settings) throws IOException {
         Optional<Path> file = settings.cluster().secretFile();
-        return file.isPresent() ? ClusterSecret.inFile(file.get()) : Sealing.IMPOSSIBLE;
+        return file.isPresent() ? ClusterSecret.inFile(file.get()) : Sealing.UNAVAILABLE;
     }
 
     /** The base directory for relative paths in the configuration. */

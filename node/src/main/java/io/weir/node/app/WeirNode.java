@@ -83,7 +83,7 @@ final class WeirNode implements RejoinLoop.Node {
     private final AtomicBoolean stopRequested = new AtomicBoolean();
     private final NodeLifecycle lifecycle = new NodeLifecycle();
     private Optional<AdminTls> adminTls = Optional.empty();
-    private Sealing sealing = Sealing.IMPOSSIBLE;
+    private Sealing sealing = Sealing.UNAVAILABLE;
     /** The listeners last logged. Written when a revision is activated. */
     private volatile List<String> listeners = List.of();
 

@@ -3,7 +3,7 @@ package io.weir.node.filter;
 import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.Filter;
@@ -29,7 +29,7 @@ final class RateLimitFilter implements Filter {
 
     /** Per-loop scratch space, valid within one call. */
     private static final class Scratch {
-        final LimitAnswer answer = new LimitAnswer();
+        final LimitStatus answer = new LimitStatus();
         final HeaderLineBuilder line = new HeaderLineBuilder();
     }
 
@@ -41,7 +41,7 @@ final class RateLimitFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        LimitAnswer answer = SCRATCH.get().answer;
+        LimitStatus answer = SCRATCH.get().answer;
         CompiledRateLimit own = terms.of(exchange.consumer());
         byte[] array = key.array(exchange);
         long range = key.range(exchange, array);
@@ -62,7 +62,7 @@ final class RateLimitFilter implements Filter {
     }
 
     private static Outcome conclude(
-            FilterContext exchange, CompiledRateLimit terms, Limiter.Admission admission, LimitAnswer answer) {
+            FilterContext exchange, CompiledRateLimit terms, Limiter.Admission admission, LimitStatus answer) {
         exchange.response().addLine(terms.policyLine, 0, terms.policyLine.length);
         long resetSeconds = ceilSeconds(answer.resetNanos());
         HeaderLineBuilder line = SCRATCH.get().line;

@@ -6,25 +6,25 @@ import java.util.concurrent.CompletionStage;
 /** Resolves an externally issued token to its holder and admin role. Thread-safe, never blocks. */
 public interface AdminIssuer {
     /** Accepts no tokens. */
-    AdminIssuer NONE = token -> CompletableFuture.completedFuture(Answer.NOBODY);
+    AdminIssuer NONE = token -> CompletableFuture.completedFuture(Result.INVALID);
 
     /** The result of checking a token. */
-    sealed interface Answer {
+    sealed interface Result {
         /** @param name goes into the history and the audit log */
-        record Holder(String name, AdminRole role) implements Answer {}
+        record Holder(String name, AdminRole role) implements Result {}
 
         /** The token is valid, but its holder has no role. */
-        record NoRole(String name) implements Answer {}
+        record NoRole(String name) implements Result {}
 
-        record Nobody() implements Answer {}
+        record Invalid() implements Result {}
 
         /** The issuer's keys are unavailable. */
-        record Unknown() implements Answer {}
+        record Unknown() implements Result {}
 
-        Nobody NOBODY = new Nobody();
+        Invalid INVALID = new Invalid();
         Unknown UNKNOWN = new Unknown();
     }
 
     /** Never completes exceptionally. */
-    CompletionStage<Answer> holder(String token);
+    CompletionStage<Result> holder(String token);
 }

@@ -13,7 +13,7 @@ public enum AdminRole {
     ADMIN;
 
     /** Whether this role includes {@code needed}. */
-    public boolean mayDo(AdminRole needed) {
+    public boolean includes(AdminRole needed) {
         return compareTo(needed) >= 0;
     }
 

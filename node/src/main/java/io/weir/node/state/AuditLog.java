@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /** The append-only log of admin API actions and attempts. Thread-safe, never blocks. */
 public interface AuditLog {
     /** Completes when the event is recorded. */
-    CompletionStage<Noted> note(Event event);
+    CompletionStage<Receipt> append(Event event);
 
     /**
      * The in-memory entries of all nodes, oldest first.
@@ -48,5 +48,5 @@ public interface AuditLog {
      * @param id the entry id; empty if even the local write failed
      * @param replicated whether a majority has it on disk
      */
-    record Noted(String id, boolean replicated) {}
+    record Receipt(String id, boolean replicated) {}
 }

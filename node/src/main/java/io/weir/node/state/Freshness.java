@@ -18,7 +18,7 @@ public final class Freshness {
             Problem.of(503, "node-out-of-date", "This node has not caught up with the cluster; try another node");
 
     /** For state that no other node can change. */
-    public static final Freshness LASTING = new Freshness();
+    public static final Freshness ALWAYS_CURRENT = new Freshness();
 
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private volatile long until = System.nanoTime() + CENTURY;
@@ -53,7 +53,7 @@ public final class Freshness {
     }
 
     /** Times out the waiters that started before this time. */
-    public void giveUp(long sinceNanos) {
+    public void timeOut(long sinceNanos) {
         for (Waiting first = waiting.peek(); first != null; first = waiting.peek()) {
             if (first.sinceNanos - sinceNanos > 0) {
                 return;

@@ -9,7 +9,7 @@ public interface Limiter {
      * Takes one token for {@code key[start, end)} from a local lease or share, by compare-and-set and without messages.
      * Fills {@code answer} for ADMITTED and DENIED. On WAIT the node cannot decide locally; call {@link #await}.
      */
-    Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer);
+    Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer);
 
     /**
      * Requests tokens from the owner. Calls {@code waiter} exactly once, on {@code loop}, within a bounded time. Copies
@@ -25,11 +25,11 @@ public interface Limiter {
 
     /** Receives the decision on a waiting request. */
     interface Waiter {
-        void decided(Admission admission, LimitAnswer answer);
+        void decided(Admission admission, LimitStatus answer);
     }
 
     /** The rate limit values reported in a response. Mutable scratch space, one per loop or waiter. */
-    final class LimitAnswer {
+    final class LimitStatus {
         private long remaining;
         private long resetNanos;
 

@@ -17,7 +17,7 @@ public interface PurgeDesk {
     boolean caughtUp();
 
     /** Statistics of this node's caches. */
-    List<Caches.Stats> figures();
+    List<Caches.Stats> stats();
 
     /** See {@link Caches#find}. */
     List<Caches.Found> find(String url, int most);

@@ -31,13 +31,13 @@ public interface Recorder {
     default void connectionRefused(String listener, ConnectionRefusal why) {}
 
     /** A client's TLS handshake has ended. */
-    default void handshakeEnded(String listener, TlsHandshake how) {}
+    default void handshakeEnded(String listener, TlsHandshakeOutcome how) {}
 
     /** An upstream connection is opening or has closed. */
     default void upstreamConnection(EndpointPlan endpoint, boolean opened) {}
 
     /** An upstream TLS handshake has ended: full, resumed or failed. */
-    default void backendHandshake(EndpointPlan endpoint, TlsHandshake how) {}
+    default void backendHandshake(EndpointPlan endpoint, TlsHandshakeOutcome how) {}
 
     /** A TCP connection has been routed to an upstream. */
     default TcpMeter tcpBegun(String listener, String upstream) {
@@ -89,7 +89,7 @@ public interface Recorder {
     }
 
     /** How a client's TLS handshake ended. */
-    enum TlsHandshake {
+    enum TlsHandshakeOutcome {
         /** Complete, with a certificate and a signature. */
         FULL,
         /** Resumed from a session ticket. */

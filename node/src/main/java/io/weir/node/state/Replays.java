@@ -24,5 +24,5 @@ public interface Replays {
     record Mark(long high, long low, long createdSeconds, long latestSeconds, long untilSeconds) {}
 
     /** Checks and records a mark. Calls {@code then} once, on {@code loop}, within a bounded time and never within this call. */
-    void show(Mark mark, Executor loop, Consumer<Seen> then);
+    void check(Mark mark, Executor loop, Consumer<Seen> then);
 }

@@ -36,7 +36,7 @@ public interface RevocationDesk {
 
     /** Whether this node may have missed revocations of admin tokens. */
     default Freshness freshness() {
-        return Freshness.LASTING;
+        return Freshness.ALWAYS_CURRENT;
     }
 
     /** Whether this node has everything that a majority of the members has. */

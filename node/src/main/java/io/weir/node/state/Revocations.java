@@ -48,7 +48,7 @@ public interface Revocations {
 
     /** Whether revocations may be missing here. If so, no credential is accepted. */
     default Freshness freshness() {
-        return Freshness.LASTING;
+        return Freshness.ALWAYS_CURRENT;
     }
 
     /** Valid until the given value is revoked. */
@@ -67,7 +67,7 @@ public interface Revocations {
     }
 
     /** Ends browser sessions on all nodes, by their {@link Revocations.Kind#SESSION} names. Thread-safe. */
-    interface SessionEnds {
+    interface SessionRevoker {
         /**
          * Completes with whether the revocation will reach every node.
          *

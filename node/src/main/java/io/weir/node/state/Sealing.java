@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Sealing {
     /** The node has no secret: nothing can be sealed. */
-    Sealing IMPOSSIBLE = new Sealing() {
+    Sealing UNAVAILABLE = new Sealing() {
         @Override
-        public boolean isPossible() {
+        public boolean isAvailable() {
             return false;
         }
 
         @Override
         public byte[] seal(String purpose, String name, byte[] content) {
-            throw new IllegalStateException(HOW);
+            throw new IllegalStateException(NO_SECRET_MESSAGE);
         }
 
         @Override
@@ -30,16 +30,17 @@ public interface Sealing {
         }
     };
 
-    /** The error message and remedy for {@link #IMPOSSIBLE}. */
-    String HOW = "This node has no cluster secret: set weir.cluster.secret-file, on every node, to a file with the same"
-            + " 32 random bytes in base64 (openssl rand -base64 32).";
+    /** The error message and remedy for {@link #UNAVAILABLE}. */
+    String NO_SECRET_MESSAGE =
+            "This node has no cluster secret: set weir.cluster.secret-file, on every node, to a file with the same"
+                    + " 32 random bytes in base64 (openssl rand -base64 32).";
 
-    boolean isPossible();
+    boolean isAvailable();
 
     /**
      * @param purpose the kind of data; each has its own key
      * @param name authenticated, so that ciphertexts cannot be swapped
-     * @throws IllegalStateException unless {@link #isPossible}
+     * @throws IllegalStateException unless {@link #isAvailable}
      */
     byte[] seal(String purpose, String name, byte[] content);
 

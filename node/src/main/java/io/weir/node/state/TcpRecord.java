@@ -23,7 +23,7 @@ public interface TcpRecord {
     @Nullable
     EndpointPlan endpoint();
 
-    TcpEnd end();
+    TcpCloseReason end();
 
     /** When the connection was accepted. */
     long startNanos();
@@ -43,7 +43,7 @@ public interface TcpRecord {
     int retries();
 
     /** How a connection of a tcp listener ended; in metrics and the access log with hyphens. */
-    enum TcpEnd {
+    enum TcpCloseReason {
         /** Both sides closed normally. */
         CLOSED,
         /** The client reset the connection. */

@@ -10,7 +10,7 @@ import io.weir.config.model.EnumNames;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.TcpRecord;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.telemetry.JsonLine.AddressText;
 import io.weir.node.telemetry.JsonLine.TimeText;
@@ -129,11 +129,11 @@ final class AccessLog {
 
         private final JsonLine line;
         private final TimeText time = new TimeText();
-        private final Map<TcpEnd, String> words = new EnumMap<>(TcpEnd.class);
+        private final Map<TcpCloseReason, String> words = new EnumMap<>(TcpCloseReason.class);
 
         TcpLine(JsonLine line) {
             this.line = line;
-            for (TcpEnd end : TcpEnd.values()) {
+            for (TcpCloseReason end : TcpCloseReason.values()) {
                 words.put(end, EnumNames.of(end));
             }
         }

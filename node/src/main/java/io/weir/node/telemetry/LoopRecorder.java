@@ -5,10 +5,10 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.Recorder;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.node.state.Recorder.TcpMeter;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TcpRecord;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.telemetry.Tally.Series;
 import io.weir.policy.api.ConsumerPlan;
@@ -276,7 +276,7 @@ final class LoopRecorder implements Recorder {
     }
 
     @Override
-    public void handshakeEnded(String listener, TlsHandshake how) {
+    public void handshakeEnded(String listener, TlsHandshakeOutcome how) {
         listeners.of(listener).add(Metric.TLS_HANDSHAKES, how);
     }
 
@@ -287,9 +287,9 @@ final class LoopRecorder implements Recorder {
 
     /** Anything but a full or resumed handshake counts as failed. */
     @Override
-    public void backendHandshake(EndpointPlan endpoint, TlsHandshake how) {
-        boolean complete = how == TlsHandshake.FULL || how == TlsHandshake.RESUMED;
-        endpoint(endpoint).add(Metric.UPSTREAM_HANDSHAKES, complete ? how : TlsHandshake.FAILED);
+    public void backendHandshake(EndpointPlan endpoint, TlsHandshakeOutcome how) {
+        boolean complete = how == TlsHandshakeOutcome.FULL || how == TlsHandshakeOutcome.RESUMED;
+        endpoint(endpoint).add(Metric.UPSTREAM_HANDSHAKES, complete ? how : TlsHandshakeOutcome.FAILED);
     }
 
     @Override
@@ -306,7 +306,7 @@ final class LoopRecorder implements Recorder {
         tally.add(Metric.TCP_RETRIES, record.retries());
         tally.add(Metric.TCP_ENDED, record.end());
         EndpointPlan endpoint = record.endpoint();
-        if (endpoint != null && record.end() == TcpEnd.CONNECT_FAILED) {
+        if (endpoint != null && record.end() == TcpCloseReason.CONNECT_FAILED) {
             endpoint(endpoint).add(Metric.UPSTREAM_FAILURES, 1);
         }
         if (log != null) {

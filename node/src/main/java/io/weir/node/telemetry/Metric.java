@@ -11,8 +11,8 @@ import static io.weir.node.telemetry.Measure.upstreamDurations;
 import static io.weir.node.telemetry.Measure.upstreamStatuses;
 
 import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TlsHandshake;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.telemetry.Tally.Series;
 import kamon.metric.MeasurementUnit;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +111,7 @@ enum Metric {
             "weir.tcp.connections.ended",
             "Connections of a tcp listener, by outcome",
             Series.TCP,
-            events("end", TcpEnd.values())),
+            events("end", TcpCloseReason.values())),
     TCP_BYTES_IN("weir.tcp.in", bytes(), "Bytes from clients of a tcp listener", Series.TCP, events()),
     TCP_BYTES_OUT("weir.tcp.out", bytes(), "Bytes to clients of a tcp listener", Series.TCP, events()),
     TCP_RETRIES("weir.tcp.retries", "Connection retries at other endpoints", Series.TCP, events()),
@@ -119,7 +119,7 @@ enum Metric {
             "weir.tls.handshakes",
             "TLS handshakes of clients, by outcome",
             Series.LISTENER,
-            events("result", TlsHandshake.values())),
+            events("result", TlsHandshakeOutcome.values())),
     UPSTREAM_RESPONSES(
             "weir.upstream.responses",
             "Responses of an endpoint, by status class",
@@ -145,7 +145,7 @@ enum Metric {
             "weir.upstream.tls.handshakes",
             "TLS handshakes with an endpoint: full, resumed or failed",
             Series.ENDPOINT,
-            events("kind", TlsHandshake.FULL, TlsHandshake.RESUMED, TlsHandshake.FAILED)),
+            events("kind", TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.RESUMED, TlsHandshakeOutcome.FAILED)),
     ENDPOINT_USABLE("weir.endpoint.usable", "1: the endpoint is healthy"),
     ENDPOINT_DRAINING("weir.endpoint.draining", "1: the endpoint is draining"),
     ENDPOINT_IN_FLIGHT("weir.endpoint.in.flight", "Requests in flight at the endpoint, from the whole cluster"),

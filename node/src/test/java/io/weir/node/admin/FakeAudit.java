@@ -14,9 +14,9 @@ final class FakeAudit implements AuditLog {
     volatile boolean replicated = true;
 
     @Override
-    public CompletionStage<Noted> note(Event event) {
+    public CompletionStage<Receipt> append(Event event) {
         events.add(event);
-        return CompletableFuture.completedFuture(new Noted("entry-" + events.size(), replicated));
+        return CompletableFuture.completedFuture(new Receipt("entry-" + events.size(), replicated));
     }
 
     @Override

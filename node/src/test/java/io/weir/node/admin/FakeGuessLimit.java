@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -11,7 +11,7 @@ final class FakeGuessLimit implements Limiter {
     volatile long resetNanos = 60_000_000_000L;
 
     @Override
-    public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
+    public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
         answer.set(0, resetNanos);
         return left.getAndDecrement() > 0 ? Admission.ADMITTED : Admission.DENIED;
     }

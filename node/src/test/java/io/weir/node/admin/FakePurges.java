@@ -37,7 +37,7 @@ final class FakePurges implements PurgeDesk {
     }
 
     @Override
-    public List<Caches.Stats> figures() {
+    public List<Caches.Stats> stats() {
         return List.of(new Caches.Stats(
                 "assets",
                 3,

@@ -68,7 +68,7 @@ class IssuedTokensTest {
                 ref -> {
                     throw new IOException("no secrets here");
                 },
-                Sealing.IMPOSSIBLE,
+                Sealing.UNAVAILABLE,
                 workers,
                 FakePorts.NO_ENDS);
     }

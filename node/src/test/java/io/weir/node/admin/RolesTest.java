@@ -91,7 +91,7 @@ class RolesTest {
                 String[] parts = row.split(": | ");
                 AdminRole needed = AdminRole.of(parts[2]).orElse(AdminRole.VIEWER);
                 HttpResponse<String> answer = ask(parts[0], parts[1], secret);
-                if (role.mayDo(needed)) {
+                if (role.includes(needed)) {
                     assertThat(answer.statusCode()).as(role + " " + row).isNotIn(401, 403);
                 } else {
                     assertThat(answer.statusCode()).as(role + " " + row).isEqualTo(403);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.config.model.Upstream.Health;
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.state.Probes;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Logged;
@@ -87,8 +87,8 @@ final class BackendTlsConnectionsTest {
                             connection.write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok");
                         })
                         .protocols(version);
-                TestGateway gateway =
-                        TestGateway.start(new TestCertificates().ports(engine, TicketKeys.OWN), document(backend));
+                TestGateway gateway = TestGateway.start(
+                        new TestCertificates().ports(engine, TicketKeys.NODE_LOCAL), document(backend));
                 WireClient client = gateway.client()) {
             for (int i = 1; i <= 4; i++) {
                 assertThat(client.get("/").body()).isEqualTo("ok");
@@ -96,7 +96,10 @@ final class BackendTlsConnectionsTest {
             }
             assertThat(gateway.backendHandshakes())
                     .containsExactly(
-                            TlsHandshake.FULL, TlsHandshake.RESUMED, TlsHandshake.RESUMED, TlsHandshake.RESUMED);
+                            TlsHandshakeOutcome.FULL,
+                            TlsHandshakeOutcome.RESUMED,
+                            TlsHandshakeOutcome.RESUMED,
+                            TlsHandshakeOutcome.RESUMED);
         }
     }
 
@@ -120,7 +123,7 @@ final class BackendTlsConnectionsTest {
             assertThat(client.get("/").status()).isEqualTo(200);
             assertThat(gateway.backendHandshakes())
                     .as("no session of before is resumed")
-                    .containsExactly(TlsHandshake.FULL, TlsHandshake.FAILED, TlsHandshake.FULL);
+                    .containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.FAILED, TlsHandshakeOutcome.FULL);
         }
     }
 
@@ -204,7 +207,7 @@ final class BackendTlsConnectionsTest {
         TestCertificate stranger = OTHER.leaf("nobody.example.com").expired().signedByItself();
         try (TestBackend backend = TestBackend.secure(CA.trusting(stranger), "ok");
                 TestGateway gateway = TestGateway.start(
-                        new TestCertificates().ports(engine, TicketKeys.OWN),
+                        new TestCertificates().ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.to(backend).upstream("tls: { verify: false }").toString());
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").body()).isEqualTo("ok");
@@ -236,7 +239,7 @@ final class BackendTlsConnectionsTest {
                     connection.write(TestBackend.ok("ok"));
                 });
                 TestGateway gateway = TestGateway.start(
-                        new TestCertificates().ports(engine, TicketKeys.OWN),
+                        new TestCertificates().ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.toAddresses(host + ":" + backend.port())
                                 .upstream(tls(serverName.isEmpty() ? "" : ", server-name: " + serverName))
                                 .toString());
@@ -321,7 +324,7 @@ final class BackendTlsConnectionsTest {
                         .needingCertificates()
                         .protocols(version);
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(engine, TicketKeys.OWN),
+                        certificates.ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.to(one)
                                 .upstream(tls(shows ? ", certificate: us" : ""))
                                 .more(CERTIFICATE)

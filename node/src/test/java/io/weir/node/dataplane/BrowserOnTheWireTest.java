@@ -103,7 +103,7 @@ final class BrowserOnTheWireTest {
                 TestBackend events = TestBackend.playing(BrowserOnTheWireTest::events);
                 GrpcBackend calls = new GrpcBackend(text -> "said " + text);
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(TlsEngine.best(), TicketKeys.OWN),
+                        certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
                         document(scheme, pages, sockets, events, calls))) {
             Process browser =
                     open(scheme + "://localhost:" + gateway.address("public").getPort() + "/page");

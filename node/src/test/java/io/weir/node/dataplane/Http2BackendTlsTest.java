@@ -2,7 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.FrameWire;
@@ -87,7 +87,7 @@ final class Http2BackendTlsTest {
                 assertThat(answer.body()).isEqualTo(spoken);
             }
             assertThat(backend.accepted()).isEqualTo(1);
-            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshake.FULL);
+            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FULL);
             if (spoken.equals("HTTP/2")) {
                 assertThat(frames.request().fields()).containsEntry(":scheme", "https");
             }
@@ -122,7 +122,7 @@ final class Http2BackendTlsTest {
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").problem()).isEqualTo("backend-tls-failed");
             assertThat(backend.requests()).isEmpty();
-            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshake.FAILED);
+            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FAILED);
             assertThat(String.join("\n", log.lines()))
                     .contains(known == null ? "does not negotiate h2" : "no application protocol");
         }
@@ -142,7 +142,8 @@ final class Http2BackendTlsTest {
                 Await.until(() -> "closed", () -> backend.open() == 0);
             }
             assertThat(gateway.backendHandshakes())
-                    .containsExactly(TlsHandshake.FULL, TlsHandshake.RESUMED, TlsHandshake.RESUMED);
+                    .containsExactly(
+                            TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.RESUMED, TlsHandshakeOutcome.RESUMED);
         }
     }
 

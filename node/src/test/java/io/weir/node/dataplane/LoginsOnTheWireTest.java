@@ -384,7 +384,7 @@ class LoginsOnTheWireTest {
     @Test
     void withoutASecretOfTheClusterSuchADocumentIsRefused() {
         UnaryOperator<CompilerPorts> ports = FakePorts.asking(
-                new OutboundCalls(), ref -> new byte[] {'s'}, Sealing.IMPOSSIBLE, revocations, workers);
+                new OutboundCalls(), ref -> new byte[] {'s'}, Sealing.UNAVAILABLE, revocations, workers);
         assertThatThrownBy(() -> TestGateway.start(ports, document("")).close())
                 .isInstanceOf(StagingException.class)
                 .hasMessageContaining("weir.cluster.secret-file");

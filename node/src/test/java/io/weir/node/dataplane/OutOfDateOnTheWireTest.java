@@ -64,7 +64,7 @@ final class OutOfDateOnTheWireTest {
     private static WireMessage inVain(Freshness freshness, Supplier<WireMessage> request) {
         CompletableFuture<WireMessage> answer = CompletableFuture.supplyAsync(request);
         Await.until(() -> "it is answered", () -> {
-            freshness.giveUp(System.nanoTime());
+            freshness.timeOut(System.nanoTime());
             return answer.isDone();
         });
         return answer.join();

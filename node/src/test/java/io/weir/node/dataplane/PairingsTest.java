@@ -268,7 +268,7 @@ final class PairingsTest {
     private static TestGateway gateway(Down down, Documents document) {
         TestCertificates certificates = new TestCertificates().put("shown", SHOWN);
         Documents whole = down == Down.H2 ? document.tls("", "shown") : document.listener("protocols: [http/1.1, h2c]");
-        return TestGateway.start(certificates.ports(TlsEngine.best(), TicketKeys.OWN), whole.toString());
+        return TestGateway.start(certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL), whole.toString());
     }
 
     private static FrameClient frames(TestGateway gateway, Down down) {

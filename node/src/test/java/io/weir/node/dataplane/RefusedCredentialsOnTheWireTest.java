@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.config.model.Policy;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.Documents;
@@ -124,13 +124,13 @@ final class RefusedCredentialsOnTheWireTest {
         }
 
         @Override
-        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
             return Admission.WAIT;
         }
 
         @Override
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
-            LimitAnswer answer = new LimitAnswer();
+            LimitStatus answer = new LimitStatus();
             answer.set(0, Duration.ofSeconds(90).toNanos());
             Admission admission = left.getAndDecrement() > 0 ? Admission.ADMITTED : Admission.DENIED;
             loop.execute(() -> waiter.decided(admission, answer));

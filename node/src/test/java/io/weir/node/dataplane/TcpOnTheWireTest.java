@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.testkit.EndedTcp;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
@@ -75,7 +75,7 @@ final class TcpOnTheWireTest {
             assertThat(client.isAtItsEnd()).isTrue();
             assertThat(ended(gateway))
                     .isEqualTo(new EndedTcp(
-                            TcpEnd.CLOSED,
+                            TcpCloseReason.CLOSED,
                             "public",
                             "127.0.0.1",
                             "",
@@ -97,7 +97,7 @@ final class TcpOnTheWireTest {
                 WireClient client = gateway.client().send("question")) {
             client.socket().shutdownOutput();
             assertThat(client.toTheEnd()).isEqualTo("all of it");
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.CLOSED);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.CLOSED);
         }
     }
 
@@ -113,7 +113,7 @@ final class TcpOnTheWireTest {
                 WireClient client = new WireClient(gateway.address("public"), 16 * 1024).send("question")) {
             client.socket().shutdownOutput();
             assertThat(client.skip(Long.MAX_VALUE)).isEqualTo(length);
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.CLOSED);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.CLOSED);
         }
     }
 
@@ -129,7 +129,7 @@ final class TcpOnTheWireTest {
             assertThat(client.toTheEnd()).isEqualTo("greeting");
             client.send("the rest").socket().shutdownOutput();
             assertThat(heard.join()).isEqualTo(8);
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.CLOSED);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.CLOSED);
         }
     }
 
@@ -150,7 +150,7 @@ final class TcpOnTheWireTest {
             assertThat(client.bytes(1)).isEqualTo("y");
             client.reset();
             assertThat(seen.join()).contains("reset");
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.CLIENT_RESET);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.CLIENT_RESET);
         }
     }
 
@@ -169,7 +169,7 @@ final class TcpOnTheWireTest {
                 seen = String.valueOf(reset.getMessage());
             }
             assertThat(seen).contains("reset");
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.BACKEND_RESET);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.BACKEND_RESET);
         }
     }
 
@@ -235,7 +235,7 @@ final class TcpOnTheWireTest {
     void whereNobodyAnswersTheClientIsReset(Transport transport) {
         try (TestGateway gateway = TestGateway.start(transport, document("", "", DEAD))) {
             assertThat(isRefused(gateway)).isTrue();
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.CONNECT_FAILED);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.CONNECT_FAILED);
         }
     }
 
@@ -259,7 +259,7 @@ final class TcpOnTheWireTest {
                 WireClient client = gateway.client().send("x")) {
             assertThat(client.bytes(1)).isEqualTo("x");
             assertThat(client.isAtItsEnd()).isTrue();
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.IDLE);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.IDLE);
             Await.until(() -> "the endpoint's as well", () -> backend.open() == 0);
         }
     }
@@ -309,7 +309,7 @@ final class TcpOnTheWireTest {
             assertThat(one.open()).isEqualTo(1);
             assertThat(other.open()).isEqualTo(1);
             assertThat(isRefused(gateway)).isTrue();
-            assertThat(ended1(gateway).end()).isEqualTo(TcpEnd.OVERLOADED);
+            assertThat(ended1(gateway).end()).isEqualTo(TcpCloseReason.OVERLOADED);
             first.reset();
             Await.until(() -> "its place is free", () -> one.open() == 0 || other.open() == 0);
             Await.until(() -> "taken", () -> {
@@ -398,7 +398,7 @@ final class TcpOnTheWireTest {
             assertThat(client.bytes(1)).isEqualTo("x");
             gateway.plane().drain(Duration.ZERO).toCompletableFuture().join();
             assertThat(client.isAtItsEnd()).isTrue();
-            assertThat(ended(gateway).end()).isEqualTo(TcpEnd.STOPPED);
+            assertThat(ended(gateway).end()).isEqualTo(TcpCloseReason.STOPPED);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.testkit.EndedTcp;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;
@@ -167,7 +167,7 @@ final class TcpRandomTest {
                 }
             }
             Await.until(() -> "nothing is left, seed " + seed, () -> gateway.connections() == 0 && backend.open() == 0);
-            assertThat(gateway.endedTcp().stream().filter(one -> one.end() == TcpEnd.CLOSED))
+            assertThat(gateway.endedTcp().stream().filter(one -> one.end() == TcpCloseReason.CLOSED))
                     .as("seed %s", seed)
                     .hasSize((int) whole);
             // With io_uring Netty may miss a reset right behind bytes; the connection then ends for want of more of
@@ -175,7 +175,7 @@ final class TcpRandomTest {
             assertThat(gateway.endedTcp())
                     .as("seed %s", seed)
                     .extracting(EndedTcp::end)
-                    .isSubsetOf(TcpEnd.CLOSED, TcpEnd.CLIENT_RESET, TcpEnd.IDLE);
+                    .isSubsetOf(TcpCloseReason.CLOSED, TcpCloseReason.CLIENT_RESET, TcpCloseReason.IDLE);
             assertThat(gateway.inFlight()).isZero();
         }
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.node.state.Recorder.TlsHandshake;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.testkit.EndedTcp;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.FakePorts;
@@ -120,7 +120,7 @@ final class TcpTlsTest {
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("unrecognized_name");
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpEnd.NO_UPSTREAM);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.NO_UPSTREAM);
             assertThat(gateway.endedTcp().get(0).serverName()).isEqualTo("c.org");
             assertThat(a.accepted() + b.accepted()).isZero();
         }
@@ -180,7 +180,9 @@ final class TcpTlsTest {
                 TestGateway gateway = TestGateway.start(byName(a, b, ""));
                 WireClient client = gateway.client().send(start)) {
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).as(reason).isIn(TcpEnd.NO_UPSTREAM, TcpEnd.BAD_START);
+            assertThat(gateway.endedTcp().get(0).end())
+                    .as(reason)
+                    .isIn(TcpCloseReason.NO_UPSTREAM, TcpCloseReason.BAD_START);
             assertThat(client.socket().isConnected()).isTrue();
             assertThat(a.accepted() + b.accepted()).isZero();
         }
@@ -195,7 +197,7 @@ final class TcpTlsTest {
                 WireClient client = gateway.client().send("\u0016")) {
             assertThat(client.isAtItsEnd()).isTrue();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpEnd.BAD_START);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.BAD_START);
         }
     }
 
@@ -228,9 +230,9 @@ final class TcpTlsTest {
             assertThat(client.bytes(text.length())).isEqualTo(text);
             client.socket().close();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpEnd.CLOSED);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
             assertThat(gateway.endedTcp().get(0).bytesIn()).as("in plain text").isEqualTo(text.length());
-            assertThat(gateway.handshakes()).containsExactly(TlsHandshake.FULL);
+            assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL);
         }
     }
 
@@ -246,7 +248,7 @@ final class TcpTlsTest {
             client.socket().close();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
             assertThat(gateway.endedTcp().get(0).serverName()).isEqualTo("a.org");
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpEnd.CLOSED);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
         }
     }
 
@@ -274,8 +276,8 @@ final class TcpTlsTest {
             client.socket().shutdownOutput();
             assertThat(client.isAtItsEnd()).isTrue();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpEnd.CLOSED);
-            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshake.FULL);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CLOSED);
+            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FULL);
         }
     }
 
@@ -290,8 +292,8 @@ final class TcpTlsTest {
                 WireClient client = gateway.client()) {
             assertThat(client.isAtItsEnd()).isTrue();
             Await.until(() -> "ended", () -> gateway.endedTcp().size() == 1);
-            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpEnd.CONNECT_FAILED);
-            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshake.FAILED);
+            assertThat(gateway.endedTcp().get(0).end()).isEqualTo(TcpCloseReason.CONNECT_FAILED);
+            assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FAILED);
         }
     }
 }

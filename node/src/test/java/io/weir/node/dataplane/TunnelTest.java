@@ -377,7 +377,7 @@ final class TunnelTest {
                         WebSocketBackend.echoAll(connection);
                     });
                     TestGateway gateway = TestGateway.start(
-                            certificates.ports(engine, TicketKeys.OWN),
+                            certificates.ports(engine, TicketKeys.NODE_LOCAL),
                             Documents.to(backend)
                                     .tls("", "example-com")
                                     .upstream("tls: { trust: \"file:" + folder.resolve("ca.pem") + "\" }")

@@ -6,7 +6,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.RequestKey;
 import io.weir.node.filter.RateLimitFilter.CompiledRateLimit;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.testkit.Allocations;
 import io.weir.node.testkit.QuietExchange;
 import io.weir.node.testkit.TestExchange;
@@ -141,7 +141,7 @@ final class RateLimitFilterTest {
             assertThat(exchange.resumed()).isNull();
             assertThat(exchange.responseFields).isEmpty();
 
-            LimitAnswer answer = new LimitAnswer();
+            LimitStatus answer = new LimitStatus();
             answer.set(4, 1);
             Objects.requireNonNull(limiter.waiter).decided(later, answer);
             boolean admitted = later == Limiter.Admission.ADMITTED;
@@ -184,7 +184,7 @@ final class RateLimitFilterTest {
         Waiter waiter;
 
         @Override
-        public Admission admit(byte[] buffer, int start, int end, long nowNanos, LimitAnswer answer) {
+        public Admission admit(byte[] buffer, int start, int end, long nowNanos, LimitStatus answer) {
             if (!quiet) {
                 key = Arrays.copyOfRange(buffer, start, end);
             }

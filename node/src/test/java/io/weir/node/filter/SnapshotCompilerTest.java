@@ -9,7 +9,7 @@ import io.weir.config.model.Route.Action;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
@@ -220,7 +220,7 @@ final class SnapshotCompilerTest {
         limits.add(policy);
         return new Limiter() {
             @Override
-            public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
+            public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
                 return Admission.ADMITTED;
             }
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.telemetry.AccessLog.TcpLine;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -59,12 +59,12 @@ class AccessLineTest {
 
     @Test
     void aConnectionOfATcpListenerIsOneLineToo() {
-        assertThat(written(new SampleTcp(TcpEnd.CLOSED, 1)))
+        assertThat(written(new SampleTcp(TcpCloseReason.CLOSED, 1)))
                 .isEqualTo("{\"time\":\"2026-11-01T12:34:56.789Z\",\"listener\":\"raw\",\"client\":\"192.0.2.7\","
                         + "\"tlsName\":\"db.example.com\",\"upstream\":\"orders\",\"endpoint\":\"10.0.0.1:80\","
                         + "\"end\":\"closed\",\"durationMicros\":5000,\"upstreamMicros\":1000,\"bytesIn\":10,"
                         + "\"bytesOut\":20,\"retries\":1}\n");
-        assertThat(written(new SampleTcp(TcpEnd.CONNECT_FAILED, 0)))
+        assertThat(written(new SampleTcp(TcpCloseReason.CONNECT_FAILED, 0)))
                 .contains("\"end\":\"connect-failed\",\"durationMicros\":5000,\"bytesIn\":10")
                 .doesNotContain("tlsName");
     }

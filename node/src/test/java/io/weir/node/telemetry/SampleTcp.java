@@ -3,12 +3,12 @@ package io.weir.node.telemetry;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.TcpRecord;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.TestUpstream;
 
 /** A connection from the listener {@code raw} to the upstream {@code orders}, 5 ms long, 1 ms of it until it was open. */
-record SampleTcp(TcpEnd end, int retries) implements TcpRecord {
+record SampleTcp(TcpCloseReason end, int retries) implements TcpRecord {
     private static final UpstreamPlan UPSTREAM = TestUpstream.weights(1).plan();
     private static final EndpointPlan ENDPOINT =
             SampleExchange.endpoint(new EndpointStatuses(), "orders", "10.0.0.1:80");
@@ -25,7 +25,7 @@ record SampleTcp(TcpEnd end, int retries) implements TcpRecord {
 
     @Override
     public String serverName() {
-        return end == TcpEnd.CLOSED ? "db.example.com" : "";
+        return end == TcpCloseReason.CLOSED ? "db.example.com" : "";
     }
 
     @Override
@@ -45,7 +45,7 @@ record SampleTcp(TcpEnd end, int retries) implements TcpRecord {
 
     @Override
     public long connectedNanos() {
-        return end == TcpEnd.CLOSED ? 2_000_000 : 0;
+        return end == TcpCloseReason.CLOSED ? 2_000_000 : 0;
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.weir.node.state.Recorder;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.node.state.Recorder.TcpMeter;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import java.util.List;
@@ -216,9 +216,9 @@ class TelemetryTest {
                 "weir_tcp_in_bytes_total{listener=\"raw\",upstream=\"orders\"} 10.0",
                 "weir_tcp_out_bytes_total{listener=\"raw\",upstream=\"orders\"} 20.0");
         first.closed();
-        loop.tcpEnded(new SampleTcp(TcpEnd.CLOSED, 0));
+        loop.tcpEnded(new SampleTcp(TcpCloseReason.CLOSED, 0));
         second.closed();
-        loop.tcpEnded(new SampleTcp(TcpEnd.CONNECT_FAILED, 2));
+        loop.tcpEnded(new SampleTcp(TcpCloseReason.CONNECT_FAILED, 2));
         assertShows(
                 "weir_tcp_connections{listener=\"raw\",upstream=\"orders\"} 0.0",
                 "weir_tcp_connections_ended_total{listener=\"raw\",upstream=\"orders\",end=\"closed\"} 1.0",

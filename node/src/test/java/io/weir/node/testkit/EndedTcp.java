@@ -1,14 +1,14 @@
 package io.weir.node.testkit;
 
 import io.weir.node.state.TcpRecord;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /** What a recorder was told of a connection of a tcp listener. */
 public record EndedTcp(
-        TcpEnd end,
+        TcpCloseReason end,
         String listener,
         String client,
         String serverName,

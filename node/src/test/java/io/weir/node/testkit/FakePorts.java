@@ -9,11 +9,11 @@ import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Replays;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Revocations.SessionEnds;
+import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.SessionDesk;
@@ -78,7 +78,7 @@ public final class FakePorts {
     };
 
     /** Ends no session. */
-    public static final SessionEnds NO_ENDS = (name, forget, by) -> CompletableFuture.completedFuture(false);
+    public static final SessionRevoker NO_ENDS = (name, forget, by) -> CompletableFuture.completedFuture(false);
 
     private FakePorts() {}
 
@@ -109,7 +109,7 @@ public final class FakePorts {
                 FakePorts::nobodyThere,
                 new DocumentFiles(Path.of("")),
                 Runnable::run,
-                new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealing.IMPOSSIBLE, Runnable::run, NO_ENDS),
+                new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealing.UNAVAILABLE, Runnable::run, NO_ENDS),
                 new LocalReplays(),
                 new CacheStores());
     }
@@ -135,7 +135,7 @@ public final class FakePorts {
                 ports.files(),
                 workers,
                 new IdentityProviders(
-                        calls, secrets, sealing, workers, revocations instanceof SessionEnds ends ? ends : NO_ENDS),
+                        calls, secrets, sealing, workers, revocations instanceof SessionRevoker ends ? ends : NO_ENDS),
                 ports.replays(),
                 ports.caches());
     }
@@ -180,7 +180,7 @@ public final class FakePorts {
 
     private record Same(Limiter.Admission admission) implements Limiter {
         @Override
-        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
             answer.set(0, 1_000_000_000L);
             return admission;
         }

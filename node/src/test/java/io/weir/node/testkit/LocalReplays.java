@@ -10,7 +10,7 @@ public final class LocalReplays implements Replays {
     private final ReplayCache marks = new ReplayCache(Long.MIN_VALUE, 100_000);
 
     @Override
-    public synchronized void show(Mark mark, Executor loop, Consumer<Seen> then) {
+    public synchronized void check(Mark mark, Executor loop, Consumer<Seen> then) {
         ReplayCache.Vote vote =
                 marks.vote(mark.high(), mark.low(), mark.createdSeconds(), mark.latestSeconds(), mark.untilSeconds());
         Seen seen = vote == ReplayCache.Vote.FIRST ? Seen.FIRST : Seen.AGAIN;

@@ -2,7 +2,7 @@ package io.weir.node.testkit;
 
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Revocations.SessionEnds;
+import io.weir.node.state.Revocations.SessionRevoker;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Revocations that a test makes itself. Thread-safe. */
-public final class SwitchedRevocations implements Revocations, SessionEnds {
+public final class SwitchedRevocations implements Revocations, SessionRevoker {
     private final Map<String, Long> revoked = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
     private final Freshness freshness = new Freshness();

@@ -66,7 +66,7 @@ public final class TestCertificates implements Certificates {
 
     /** With these certificates; files by absolute paths. */
     public TlsResources ports() {
-        return ports(TlsEngine.best(), TicketKeys.OWN);
+        return ports(TlsEngine.best(), TicketKeys.NODE_LOCAL);
     }
 
     public TlsResources ports(TlsEngine engine, TicketKeys tickets) {

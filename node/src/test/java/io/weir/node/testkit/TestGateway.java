@@ -25,7 +25,7 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Observations.EndpointObservation;
 import io.weir.node.state.Recorder;
 import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
@@ -50,8 +50,8 @@ public final class TestGateway implements AutoCloseable {
     private final EndpointStatuses statuses = new EndpointStatuses();
     private final Snapshots snapshots = new Snapshots();
     private final List<EndedExchange> ended = new CopyOnWriteArrayList<>();
-    private final List<TlsHandshake> handshakes = new CopyOnWriteArrayList<>();
-    private final List<TlsHandshake> backendHandshakes = new CopyOnWriteArrayList<>();
+    private final List<TlsHandshakeOutcome> handshakes = new CopyOnWriteArrayList<>();
+    private final List<TlsHandshakeOutcome> backendHandshakes = new CopyOnWriteArrayList<>();
     private final List<ConnectionRefusal> refusals = new CopyOnWriteArrayList<>();
     private final List<EndedTcp> endedTcp = new CopyOnWriteArrayList<>();
     private final AtomicInteger connections = new AtomicInteger();
@@ -89,7 +89,7 @@ public final class TestGateway implements AutoCloseable {
         }
 
         @Override
-        public void handshakeEnded(String listener, TlsHandshake how) {
+        public void handshakeEnded(String listener, TlsHandshakeOutcome how) {
             handshakes.add(how);
         }
 
@@ -99,7 +99,7 @@ public final class TestGateway implements AutoCloseable {
         }
 
         @Override
-        public void backendHandshake(EndpointPlan endpoint, TlsHandshake how) {
+        public void backendHandshake(EndpointPlan endpoint, TlsHandshakeOutcome how) {
             backendHandshakes.add(how);
         }
 
@@ -190,7 +190,7 @@ public final class TestGateway implements AutoCloseable {
 
     private static TlsResources tls(Certificates certificates) {
         return new TlsResources(
-                TlsEngine.best(), certificates, TicketKeys.OWN, new LocalSecrets(Path.of(""), System.getenv()));
+                TlsEngine.best(), certificates, TicketKeys.NODE_LOCAL, new LocalSecrets(Path.of(""), System.getenv()));
     }
 
     /** With certificates for its listeners. */
@@ -289,7 +289,7 @@ public final class TestGateway implements AutoCloseable {
     }
 
     /** How TLS handshakes of clients ended, as recorders were told. */
-    public List<TlsHandshake> handshakes() {
+    public List<TlsHandshakeOutcome> handshakes() {
         return handshakes;
     }
 
@@ -299,7 +299,7 @@ public final class TestGateway implements AutoCloseable {
     }
 
     /** The same of those with endpoints. */
-    public List<TlsHandshake> backendHandshakes() {
+    public List<TlsHandshakeOutcome> backendHandshakes() {
         return backendHandshakes;
     }
 

@@ -91,13 +91,13 @@ public final class ClusterAudit implements AuditLog {
     }
 
     @Override
-    public CompletionStage<Noted> note(Event event) {
+    public CompletionStage<Receipt> append(Event event) {
         return CompletableFuture.supplyAsync(() -> write(event), blocking)
                 .thenCompose(written -> entries.add(written.id(), written.line())
-                        .thenApply(replicated -> new Noted(written.id(), replicated)))
+                        .thenApply(replicated -> new Receipt(written.id(), replicated)))
                 .exceptionally(failure -> {
                     LOG.error("The change cannot be written to the audit log: {}", event, failure);
-                    return new Noted("", false);
+                    return new Receipt("", false);
                 });
     }
 

@@ -116,7 +116,7 @@ public final class ClusterPurges implements PurgeDesk {
     }
 
     @Override
-    public List<Caches.Stats> figures() {
+    public List<Caches.Stats> stats() {
         return caches.stats();
     }
 

@@ -111,7 +111,7 @@ public final class CertificateManager implements CertificateDesk {
     @Override
     public CompletionStage<Outcome> upload(String name, String chain, String key, byte[] ocsp) {
         if (!kept.isAvailable()) {
-            return done(new Outcome.NoSecret(Sealing.HOW));
+            return done(new Outcome.NoSecret(Sealing.NO_SECRET_MESSAGE));
         }
         Optional<Certificate> other =
                 declared(name).filter(one -> !(one.source() instanceof Certificate.Source.Uploaded));

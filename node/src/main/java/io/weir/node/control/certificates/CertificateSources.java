@@ -68,7 +68,7 @@ final class CertificateSources {
         boolean ordered = certificate.source() instanceof Certificate.Source.Acme;
         if (ordered && !kept.isAvailable()) {
             throw new UnusableCertificateException(
-                    "ACME requires a cluster secret to encrypt its keys. " + Sealing.HOW);
+                    "ACME requires a cluster secret to encrypt its keys. " + Sealing.NO_SECRET_MESSAGE);
         }
         if (!decided && certificate.source() instanceof Certificate.Source.Acme acme) {
             files.require(acme);

@@ -14,7 +14,7 @@ import io.weir.node.decide.limit.NodeLeases;
 import io.weir.node.state.LimitQuery;
 import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.cluster.LimitDeskMessage;
@@ -260,7 +260,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         }
 
         @Override
-        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
             LimitCell cell = table.find(key, start, end);
             if (cell == null) {
                 return Admission.WAIT;

@@ -6,7 +6,7 @@ import io.weir.node.decide.limit.LimitCell;
 import io.weir.node.decide.limit.LimitCellTable;
 import io.weir.node.decide.limit.NodeLeases;
 import io.weir.node.state.Limiter.Admission;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Waiter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -102,7 +102,7 @@ final class LeaseWaitQueue {
     }
 
     private void tell(Waiting one, Admission admission, long remaining, long resetNanos) {
-        LimitAnswer answer = new LimitAnswer();
+        LimitStatus answer = new LimitStatus();
         answer.set(remaining, resetNanos);
         decided.computeIfAbsent(one.loop(), loop -> new ArrayList<>())
                 .add(() -> one.waiter().decided(admission, answer));

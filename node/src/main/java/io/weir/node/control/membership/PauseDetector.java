@@ -100,7 +100,7 @@ public final class PauseDetector {
         apply(operators, entriesSynced, nowNanos);
         wasCutOff = alone && rejectsWhenIsolated || wasCutOff && !cluster.areEntriesSynced();
         if (alone && rejectsWhenIsolated) {
-            credentials.giveUp(nowNanos); // requests would wait too long
+            credentials.timeOut(nowNanos); // requests would wait too long
         } else {
             apply(credentials, entriesSynced && !wasCutOff, nowNanos);
         }
@@ -126,7 +126,7 @@ public final class PauseDetector {
         if (known) {
             freshness.extend(nowNanos + AWAY_NANOS);
         } else {
-            freshness.giveUp(nowNanos - MAX_HOLD_NANOS);
+            freshness.timeOut(nowNanos - MAX_HOLD_NANOS);
         }
     }
 }

@@ -43,7 +43,7 @@ public final class ClusterReplays implements Replays {
     }
 
     @Override
-    public void show(Mark mark, Executor loop, Consumer<Seen> then) {
+    public void check(Mark mark, Executor loop, Consumer<Seen> then) {
         if (pending.incrementAndGet() > MAX_PENDING) {
             pending.decrementAndGet();
             loop.execute(() -> then.accept(Seen.UNKNOWN));

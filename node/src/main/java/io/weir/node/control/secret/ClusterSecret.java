@@ -88,7 +88,7 @@ public final class ClusterSecret implements Sealing {
     }
 
     @Override
-    public boolean isPossible() {
+    public boolean isAvailable() {
         return true;
     }
 

@@ -152,7 +152,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     }
 
     private String sealed(String plain) {
-        return sealing.isPossible()
+        return sealing.isAvailable()
                 ? SEALED
                         + Base64.getEncoder()
                                 .encodeToString(sealing.seal(PURPOSE, "", plain.getBytes(StandardCharsets.US_ASCII)))

@@ -75,7 +75,7 @@ public final class ClusterVault implements Vault {
 
     @Override
     public boolean isAvailable() {
-        return sealing.isPossible();
+        return sealing.isAvailable();
     }
 
     @Override
@@ -195,7 +195,9 @@ public final class ClusterVault implements Vault {
             LOG.error(
                     "{} cannot be decrypted on this node: it was encrypted with another secret, or modified ({})",
                     id,
-                    sealing.isPossible() ? "is weir.cluster.secret-file the same on all nodes?" : Sealing.HOW);
+                    sealing.isAvailable()
+                            ? "is weir.cluster.secret-file the same on all nodes?"
+                            : Sealing.NO_SECRET_MESSAGE);
         }
         return content;
     }

@@ -29,7 +29,7 @@ import io.weir.node.dataplane.loop.LoopContext;
 import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Octets;
@@ -101,7 +101,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         loop.timer().remove(clock);
         closing = true;
         if (tls != null) {
-            tls.end(TlsHandshake.GONE);
+            tls.end(TlsHandshakeOutcome.GONE);
         }
         requests.drop();
         Exchange current = exchange;
@@ -238,7 +238,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
         } else if (closing || tls == null) {
             abort();
         } else {
-            tls.end(TlsHandshake.TIMEOUT);
+            tls.end(TlsHandshakeOutcome.TIMEOUT);
             closing = true;
             setDeadline(System.nanoTime() + LingeringClose.NANOS);
             channel().close(); // an orderly close

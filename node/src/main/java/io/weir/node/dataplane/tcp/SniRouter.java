@@ -11,7 +11,7 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.decide.tls.ClientHelloParser;
 import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult;
 import io.weir.node.state.Snapshot.TcpPlan;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import org.jspecify.annotations.Nullable;
 
@@ -50,11 +50,11 @@ final class SniRouter {
         }
         if (!handshake.isSuccess()) {
             known.failed(handshake.cause());
-            connection.reject(TcpEnd.BAD_START, null);
+            connection.reject(TcpCloseReason.BAD_START, null);
         } else if (known.established() && known.client() != null) {
             route(known.client().serverName(), false);
         } else {
-            connection.reject(TcpEnd.BAD_START, null);
+            connection.reject(TcpCloseReason.BAD_START, null);
         }
     }
 
@@ -66,7 +66,7 @@ final class SniRouter {
         UpstreamPlan upstream = plan == null ? null : plan.choose(serverName);
         if (upstream == null) {
             connection.recordServerName(serverName);
-            connection.reject(TcpEnd.NO_UPSTREAM, helloSeen ? TlsAlert.UNRECOGNIZED_NAME : null);
+            connection.reject(TcpCloseReason.NO_UPSTREAM, helloSeen ? TlsAlert.UNRECOGNIZED_NAME : null);
         } else {
             connection.connect(upstream, serverName);
         }
@@ -74,7 +74,7 @@ final class SniRouter {
 
     /** Rejects a malformed ClientHello. */
     void malformed() {
-        connection.reject(TcpEnd.BAD_START, TlsAlert.DECODE_ERROR);
+        connection.reject(TcpCloseReason.BAD_START, TlsAlert.DECODE_ERROR);
     }
 
     /**

@@ -22,7 +22,7 @@ import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeader.ProxyHeaderWriter;
 import io.weir.node.decide.retry.RetryRules;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.protocol.http.Method;
 import java.net.InetSocketAddress;
@@ -40,7 +40,7 @@ final class TcpAttempts {
     private final RetryRules retries;
     private @Nullable Attempt current;
     private @Nullable EndpointPlan endpoint;
-    private TcpEnd reason = TcpEnd.NO_ENDPOINT;
+    private TcpCloseReason reason = TcpCloseReason.NO_ENDPOINT;
     private long excluded;
     private int failures;
     private int begun;
@@ -105,7 +105,7 @@ final class TcpAttempts {
             if (isOver()) {
                 connecting.channel().close();
             } else if (!connecting.isSuccess()) {
-                failed(this, TcpEnd.CONNECT_FAILED);
+                failed(this, TcpCloseReason.CONNECT_FAILED);
             } else if (known == null) {
                 UpstreamProxyHeader.send(header, connecting.channel());
                 side.allowHalfClosure();
@@ -125,7 +125,7 @@ final class TcpAttempts {
             } else {
                 handshakes(target)
                         .failed(target, TlsFailure.reason(cause == null ? new IllegalStateException() : cause));
-                failed(this, TcpEnd.CONNECT_FAILED);
+                failed(this, TcpCloseReason.CONNECT_FAILED);
             }
         }
 
@@ -161,7 +161,7 @@ final class TcpAttempts {
         endpoint = target;
         begun++;
         if (!traffic.pools().tryOpen(upstream, target)) {
-            retry(target, TcpEnd.OVERLOADED);
+            retry(target, TcpCloseReason.OVERLOADED);
             return;
         }
         loop.counters().begun(target.status());
@@ -171,16 +171,16 @@ final class TcpAttempts {
         EndpointTls tls = (EndpointTls) target.tls();
         SslContext context = tls == null ? null : tls.current();
         if (target.address().isUnresolved()) {
-            failed(attempt, TcpEnd.CONNECT_FAILED);
+            failed(attempt, TcpCloseReason.CONNECT_FAILED);
         } else if (tls != null && context == null) {
             handshakes(target).failed(target, "the client certificate for the upstream is not available");
-            failed(attempt, TcpEnd.CONNECT_FAILED);
+            failed(attempt, TcpCloseReason.CONNECT_FAILED);
         } else {
             attempt.begin(tls, context);
         }
     }
 
-    private void failed(Attempt attempt, TcpEnd why) {
+    private void failed(Attempt attempt, TcpCloseReason why) {
         current = null;
         EndpointPlan target = attempt.target;
         traffic.pools().closed(target);
@@ -189,7 +189,7 @@ final class TcpAttempts {
         retry(target, why);
     }
 
-    private void retry(EndpointPlan target, TcpEnd why) {
+    private void retry(EndpointPlan target, TcpCloseReason why) {
         reason = why;
         excluded |= bit(target);
         failures++;
@@ -228,7 +228,7 @@ final class TcpAttempts {
         Attempt attempt = current;
         if (attempt != null) {
             attempt.abandon();
-            failed(attempt, TcpEnd.CONNECT_FAILED);
+            failed(attempt, TcpCloseReason.CONNECT_FAILED);
         }
     }
 

@@ -18,9 +18,9 @@ import io.weir.node.dataplane.tls.TlsConnection;
 import io.weir.node.state.Freshness;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.node.state.Recorder.TcpMeter;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.Snapshot.TcpPlan;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -93,7 +93,7 @@ public final class TcpConnection implements OpenConnection {
         }
         traffic.opened(this);
         if (!(client.channel().remoteAddress() instanceof InetSocketAddress peer)) {
-            finish(TcpEnd.CLIENT_RESET); // already disconnected
+            finish(TcpCloseReason.CLIENT_RESET); // already disconnected
             return;
         }
         summary.begin(peer.getAddress());
@@ -106,7 +106,7 @@ public final class TcpConnection implements OpenConnection {
         } else {
             loop.recorder().connectionRefused(gate.name(), ConnectionRefusal.CONNECTIONS);
             gate.leave(); // a rejected connection must not occupy a slot
-            finish(TcpEnd.OVERLOADED);
+            finish(TcpCloseReason.OVERLOADED);
         }
     }
 
@@ -129,7 +129,7 @@ public final class TcpConnection implements OpenConnection {
         client.setReading(false);
         freshness.await(now, loop.events(), current -> {
             if (phase == Phase.START && !current) {
-                finish(TcpEnd.NO_UPSTREAM);
+                finish(TcpCloseReason.NO_UPSTREAM);
             } else if (phase == Phase.START) {
                 choose();
                 client.setReading(phase == Phase.START);
@@ -140,7 +140,7 @@ public final class TcpConnection implements OpenConnection {
     private void choose() {
         TcpPlan plan = loop.snapshots().current().tcp().get(gate.name());
         if (plan == null) {
-            finish(TcpEnd.NO_UPSTREAM);
+            finish(TcpCloseReason.NO_UPSTREAM);
         } else {
             router.begin(plan);
         }
@@ -158,7 +158,7 @@ public final class TcpConnection implements OpenConnection {
     }
 
     /** @param alert sent to the client first; null for none */
-    void reject(TcpEnd how, @Nullable TlsAlert alert) {
+    void reject(TcpCloseReason how, @Nullable TlsAlert alert) {
         if (alert == null) {
             finish(how);
         } else if (phase == Phase.START) {
@@ -191,7 +191,7 @@ public final class TcpConnection implements OpenConnection {
         begun.next();
     }
 
-    void onUnreachable(TcpEnd why) {
+    void onUnreachable(TcpCloseReason why) {
         finish(why);
     }
 
@@ -218,9 +218,9 @@ public final class TcpConnection implements OpenConnection {
     /** Handles end of input before relaying. A plaintext client may half-close; a TLS client can receive no more. */
     void onInputEnded(TcpSide side, boolean inTls) {
         if (phase == Phase.START) {
-            finish(TcpEnd.BAD_START);
+            finish(TcpCloseReason.BAD_START);
         } else if (inTls && side == client) {
-            finish(TcpEnd.CLIENT_RESET);
+            finish(TcpCloseReason.CLIENT_RESET);
         }
     }
 
@@ -235,8 +235,8 @@ public final class TcpConnection implements OpenConnection {
         }
     }
 
-    TcpEnd brokenBy(TcpSide side) {
-        return side == client ? TcpEnd.CLIENT_RESET : TcpEnd.BACKEND_RESET;
+    TcpCloseReason brokenBy(TcpSide side) {
+        return side == client ? TcpCloseReason.CLIENT_RESET : TcpCloseReason.BACKEND_RESET;
     }
 
     void onGone(TcpSide side) {
@@ -250,9 +250,9 @@ public final class TcpConnection implements OpenConnection {
         switch (phase) {
             case START -> {
                 if (tls != null) {
-                    tls.end(TlsHandshake.TIMEOUT);
+                    tls.end(TlsHandshakeOutcome.TIMEOUT);
                 }
-                finish(TcpEnd.BAD_START);
+                finish(TcpCloseReason.BAD_START);
             }
             case CONNECT -> {
                 if (known != null) {
@@ -277,13 +277,13 @@ public final class TcpConnection implements OpenConnection {
     @Override
     public void drain() {
         if (phase == Phase.START) {
-            finish(TcpEnd.STOPPED);
+            finish(TcpCloseReason.STOPPED);
         }
     }
 
     @Override
     public void abort() {
-        finish(TcpEnd.STOPPED);
+        finish(TcpCloseReason.STOPPED);
         cut();
     }
 
@@ -298,7 +298,7 @@ public final class TcpConnection implements OpenConnection {
     }
 
     /** Closes both sides. */
-    void finish(TcpEnd how) {
+    void finish(TcpCloseReason how) {
         if (phase == Phase.CLOSE || phase == Phase.DONE) {
             return;
         }
@@ -336,7 +336,7 @@ public final class TcpConnection implements OpenConnection {
             attempts.release();
         }
         if (tls != null) {
-            tls.end(TlsHandshake.GONE);
+            tls.end(TlsHandshakeOutcome.GONE);
         }
         meter.closed();
         if (counted) {

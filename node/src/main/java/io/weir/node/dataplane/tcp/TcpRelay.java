@@ -2,7 +2,7 @@ package io.weir.node.dataplane.tcp;
 
 import io.netty.buffer.ByteBuf;
 import io.weir.node.state.Recorder.TcpMeter;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import org.jspecify.annotations.Nullable;
 
 /** Relays bytes between two sides, with backpressure and half-close. Confined to its loop. */
@@ -99,7 +99,7 @@ final class TcpRelay {
         if (last == null) {
             other(side).endOutput();
         } else if (side == last && side.outputEnded()) {
-            connection.finish(TcpEnd.CLOSED);
+            connection.finish(TcpCloseReason.CLOSED);
         }
     }
 
@@ -107,7 +107,7 @@ final class TcpRelay {
         if (side == last && !side.inputEnded()) {
             connection.setDeadline(System.nanoTime() + LINGER_NANOS);
         } else if (side == last || client.outputEnded() && backend.outputEnded()) {
-            connection.finish(TcpEnd.CLOSED);
+            connection.finish(TcpCloseReason.CLOSED);
         }
     }
 
@@ -127,19 +127,19 @@ final class TcpRelay {
         if (last == null) {
             connection.finish(connection.brokenBy(side));
         } else if (side == last) {
-            connection.finish(side.outputEnded() ? TcpEnd.CLOSED : connection.brokenBy(side));
+            connection.finish(side.outputEnded() ? TcpCloseReason.CLOSED : connection.brokenBy(side));
         }
     }
 
     /** Handles the idle timeout. A side with unsent data may still be reading, which raises no event. */
     void onIdle(long now) {
         if (last != null && last.outputEnded()) {
-            connection.finish(TcpEnd.CLOSED);
+            connection.finish(TcpCloseReason.CLOSED);
             return;
         }
         long unsent = client.unsent() + backend.unsent();
         if (unsent == 0 || unsent == unsentBefore) {
-            connection.finish(TcpEnd.IDLE);
+            connection.finish(TcpCloseReason.IDLE);
         } else {
             unsentBefore = unsent;
             connection.setDeadline(now + idleNanos);

@@ -14,7 +14,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.weir.node.dataplane.exchange.ProxiedAddresses;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import org.jspecify.annotations.Nullable;
 
 /** The client or endpoint side of a proxied TCP connection. Confined to its loop. */
@@ -135,7 +135,7 @@ final class TcpSide extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes gracefully if no data was lost, and resets otherwise. */
-    void end(TcpEnd how) {
+    void end(TcpCloseReason how) {
         boolean whole =
                 switch (how) {
                     case CLOSED, BAD_START -> true;

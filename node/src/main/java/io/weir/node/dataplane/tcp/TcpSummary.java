@@ -2,7 +2,7 @@ package io.weir.node.dataplane.tcp;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.TcpRecord;
-import io.weir.node.state.TcpRecord.TcpEnd;
+import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class TcpSummary implements TcpRecord {
     TcpAttempts attempts;
 
     String serverName = "";
-    TcpEnd end = TcpEnd.CLOSED;
+    TcpCloseReason end = TcpCloseReason.CLOSED;
     long connectedNanos;
     long bytesIn;
     long bytesOut;
@@ -71,7 +71,7 @@ final class TcpSummary implements TcpRecord {
     }
 
     @Override
-    public TcpEnd end() {
+    public TcpCloseReason end() {
         return end;
     }
 

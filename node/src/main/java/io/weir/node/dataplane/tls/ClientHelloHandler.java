@@ -12,7 +12,7 @@ import io.weir.node.dataplane.tls.TlsResources.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.decide.tls.ClientHelloParser;
 import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -50,9 +50,9 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         if (reading instanceof HelloParseResult.Complete complete) {
             choose(context, complete.hello());
         } else if (reading == HelloParseResult.Other.NOT_TLS) {
-            reject(context, TlsHandshake.NOT_TLS, looksLikeHttp(held) ? PLAIN : new byte[0]);
+            reject(context, TlsHandshakeOutcome.NOT_TLS, looksLikeHttp(held) ? PLAIN : new byte[0]);
         } else if (reading == HelloParseResult.Other.MALFORMED) {
-            reject(context, TlsHandshake.FAILED, TlsAlert.DECODE_ERROR.bytes());
+            reject(context, TlsHandshakeOutcome.FAILED, TlsAlert.DECODE_ERROR.bytes());
         }
     }
 
@@ -66,12 +66,12 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
             }
         }
         if (!isServed(hello.protocols(), front.settings().protocols())) {
-            reject(context, TlsHandshake.NO_PROTOCOL, TlsAlert.NO_APPLICATION_PROTOCOL.bytes());
+            reject(context, TlsHandshakeOutcome.NO_PROTOCOL, TlsAlert.NO_APPLICATION_PROTOCOL.bytes());
             return;
         }
         ServerCertificate shown = front.choose(hello);
         if (shown == null) {
-            reject(context, TlsHandshake.UNKNOWN_NAME, TlsAlert.UNRECOGNIZED_NAME.bytes());
+            reject(context, TlsHandshakeOutcome.UNKNOWN_NAME, TlsAlert.UNRECOGNIZED_NAME.bytes());
         } else {
             begin(context, shown, hello, false);
         }
@@ -97,7 +97,7 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void reject(ChannelHandlerContext context, TlsHandshake how, byte[] answer) {
+    private void reject(ChannelHandlerContext context, TlsHandshakeOutcome how, byte[] answer) {
         refused = true;
         drop();
         connection.end(how);

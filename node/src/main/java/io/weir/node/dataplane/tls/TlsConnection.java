@@ -8,7 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.internal.tcnative.SSL;
 import io.netty.util.NetUtil;
 import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.policy.api.ClientTls;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.channels.ClosedChannelException;
@@ -59,7 +59,7 @@ public final class TlsConnection {
     }
 
     /** Records the handshake outcome, unless one is already recorded. */
-    public void end(TlsHandshake how) {
+    public void end(TlsHandshakeOutcome how) {
         if (!ended) {
             ended = true;
             recorder.handshakeEnded(front.listener(), how);
@@ -85,10 +85,10 @@ public final class TlsConnection {
                 || !resumed
                 || trust != null && trust.stillAccepts(tls.clientChain(), Instant.now());
         if (!accepted) {
-            end(TlsHandshake.CLIENT_CERTIFICATE);
+            end(TlsHandshakeOutcome.CLIENT_CERTIFICATE);
             return false;
         }
-        end(resumed ? TlsHandshake.RESUMED : TlsHandshake.FULL);
+        end(resumed ? TlsHandshakeOutcome.RESUMED : TlsHandshakeOutcome.FULL);
         client = tls;
         if (front.settings().client().filter(terms -> terms.forward()).isPresent()) {
             requestLines = ClientCertificateLines.of(tls.clientChain());
@@ -151,16 +151,16 @@ public final class TlsConnection {
     private static final class HandshakeFailure {
         private HandshakeFailure() {}
 
-        static TlsHandshake of(Throwable cause) {
+        static TlsHandshakeOutcome of(Throwable cause) {
             for (Throwable one = cause; one != null; one = next(one)) {
                 if (one instanceof ClosedChannelException) {
-                    return TlsHandshake.GONE;
+                    return TlsHandshakeOutcome.GONE;
                 }
                 if (one instanceof CertificateException || isMissingCertificate(one)) {
-                    return TlsHandshake.CLIENT_CERTIFICATE;
+                    return TlsHandshakeOutcome.CLIENT_CERTIFICATE;
                 }
             }
-            return TlsHandshake.FAILED;
+            return TlsHandshakeOutcome.FAILED;
         }
 
         private static @Nullable Throwable next(Throwable one) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class TlsResources {
     /** For configurations without TLS. */
     public static final TlsResources NONE =
-            new TlsResources(TlsEngine.best(), Certificates.NONE, TicketKeys.OWN, ref -> {
+            new TlsResources(TlsEngine.best(), Certificates.NONE, TicketKeys.NODE_LOCAL, ref -> {
                 throw new IOException("no files here");
             });
 

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.upstream;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +24,11 @@ public final class Handshakes {
     }
 
     public void succeeded(EndpointPlan endpoint, boolean resumed) {
-        recorder.backendHandshake(endpoint, resumed ? TlsHandshake.RESUMED : TlsHandshake.FULL);
+        recorder.backendHandshake(endpoint, resumed ? TlsHandshakeOutcome.RESUMED : TlsHandshakeOutcome.FULL);
     }
 
     public void failed(EndpointPlan endpoint, String reason) {
-        recorder.backendHandshake(endpoint, TlsHandshake.FAILED);
+        recorder.backendHandshake(endpoint, TlsHandshakeOutcome.FAILED);
         log(endpoint, "TLS", reason);
     }
 

@@ -6,7 +6,7 @@ import io.weir.config.model.Policy;
 import io.weir.config.model.Policy.FailedLoginLimit;
 import io.weir.config.model.RequestKey;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.hash.Sha256;
@@ -148,7 +148,7 @@ final class FailedLoginLimiter {
         long run() {
             while (next < keys.size()) {
                 byte[] key = keys.get(next).bytes();
-                LimitAnswer answer = new LimitAnswer();
+                LimitStatus answer = new LimitStatus();
                 Limiter limiter = limiters[next];
                 Limiter.Admission admission = limiter.admit(key, 0, key.length, System.nanoTime(), answer);
                 if (admission == Limiter.Admission.WAIT) {
@@ -165,7 +165,7 @@ final class FailedLoginLimiter {
         }
 
         @Override
-        public void decided(Limiter.Admission admission, LimitAnswer answer) {
+        public void decided(Limiter.Admission admission, LimitStatus answer) {
             if (admission != Limiter.Admission.ADMITTED) {
                 taker.charged(paused(answer));
                 return;
@@ -177,7 +177,7 @@ final class FailedLoginLimiter {
             }
         }
 
-        private long paused(LimitAnswer answer) {
+        private long paused(LimitStatus answer) {
             long pause = Math.max(MIN_NANOS, answer.resetNanos());
             remember(keys.get(next), pause);
             return pause;

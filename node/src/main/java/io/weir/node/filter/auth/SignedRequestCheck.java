@@ -101,7 +101,7 @@ final class SignedRequestCheck {
         if (!(signer instanceof Result.ValidCredential) || mark == null) {
             return signer;
         }
-        replays.show(
+        replays.check(
                 mark,
                 exchange.loop(),
                 seen -> later.onResult(

@@ -58,7 +58,7 @@ record Member(
     }
 
     TlsResources tls() {
-        return new TlsResources(TlsEngine.best(), certificates, TicketKeys.OWN, secrets);
+        return new TlsResources(TlsEngine.best(), certificates, TicketKeys.NODE_LOCAL, secrets);
     }
 
     CertificateMaterial awaitCertificate(String name) {

@@ -3,7 +3,7 @@ package io.weir.node.control.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.AuditLog.Event;
-import io.weir.node.state.AuditLog.Noted;
+import io.weir.node.state.AuditLog.Receipt;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.admin.AuditReport.Entry;
@@ -29,8 +29,8 @@ class ClusterAuditTest {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
             ClusterAudit one = ClusterAudit.start(cluster.system(0), "node-1", directory.resolve("a"));
             ClusterAudit other = ClusterAudit.start(cluster.system(1), "node-2", directory.resolve("b"));
-            Noted first = done(one.note(event("ci", "/v1/config", List.of("route a: added"))));
-            Noted second = done(other.note(event("ops", "/v1/revocations", List.of())));
+            Receipt first = done(one.append(event("ci", "/v1/config", List.of("route a: added"))));
+            Receipt second = done(other.append(event("ops", "/v1/revocations", List.of())));
             assertThat(first.replicated()).isTrue();
             assertThat(second.replicated()).isTrue();
             Await.until(
@@ -55,8 +55,8 @@ class ClusterAuditTest {
         for (int life = 0; life < 2; life++) {
             try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
                 ClusterAudit audit = ClusterAudit.start(cluster.system(0), "node-1", directory);
-                done(audit.note(event("a", "/" + life, List.of())));
-                done(audit.note(event("b", "/" + life, List.of())));
+                done(audit.append(event("a", "/" + life, List.of())));
+                done(audit.append(event("b", "/" + life, List.of())));
                 int expected = 2 * (life + 1);
                 Await.until(
                         () -> "all entries are there again", () -> read(audit).size() == expected);

@@ -148,9 +148,9 @@ final class CertificateManagerTest {
     @Test
     void whatCannotBeKeptIsRefused() {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
-            Node without = Node.start(cluster.system(0), folder, Sealing.IMPOSSIBLE);
+            Node without = Node.start(cluster.system(0), folder, Sealing.UNAVAILABLE);
             TestCertificate good = CA.leaf("a.test").issue().write(folder, "a");
-            assertThat(without.upload("up", good)).isEqualTo(new Outcome.NoSecret(Sealing.HOW));
+            assertThat(without.upload("up", good)).isEqualTo(new Outcome.NoSecret(Sealing.NO_SECRET_MESSAGE));
 
             Node node = Node.start(cluster.system(0), folder, Secret.of(1));
             Outcome refused = node.upload("up", CA.leaf("a.test").expired().issue());

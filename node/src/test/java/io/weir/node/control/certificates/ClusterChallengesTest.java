@@ -57,7 +57,7 @@ final class ClusterChallengesTest {
             ahead = Duration.ofMinutes(61);
             assertNull(a.tls("shop.test"));
 
-            AcmeChallenges without = ClusterChallenges.start(cluster.system(1), Sealing.IMPOSSIBLE, clock);
+            AcmeChallenges without = ClusterChallenges.start(cluster.system(1), Sealing.UNAVAILABLE, clock);
             assertThrows(IllegalStateException.class, () -> without.openHttp("x", "y"));
             assertNull(without.tls("shop.test"));
         }

@@ -282,7 +282,8 @@ final class NodeCertificatesTest {
                 StagingException refused =
                         assertThrows(StagingException.class, () -> without.stage(ordered(""), decided));
                 assertEquals(
-                        "certificate shop: ACME requires a cluster secret to encrypt its keys. " + Sealing.HOW,
+                        "certificate shop: ACME requires a cluster secret to encrypt its keys. "
+                                + Sealing.NO_SECRET_MESSAGE,
                         refused.getMessage());
             }
         }

@@ -11,7 +11,7 @@ import io.weir.node.control.shared.PartitionExtractor;
 import io.weir.node.decide.limit.BucketKey;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
@@ -191,7 +191,7 @@ class ClusterLimitsTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ClusterLimits alone = ClusterLimits.start(cluster.system(0));
             assertThat(Crowd.await(alone.of(POLICY), bytes("k"))).isEqualTo(Admission.ADMITTED);
-            LimitAnswer answer = new LimitAnswer();
+            LimitStatus answer = new LimitStatus();
             Limiter limiter = alone.of(policy("two", 0.001, 2, WhenOwnerLost.SHARE));
             assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.ADMITTED);
             assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.ADMITTED);
@@ -252,7 +252,7 @@ class ClusterLimitsTest {
     }
 
     private static Admission take(Limiter limiter, byte[] key) {
-        Admission admission = limiter.admit(key, 0, key.length, System.nanoTime(), new LimitAnswer());
+        Admission admission = limiter.admit(key, 0, key.length, System.nanoTime(), new LimitStatus());
         return admission == Admission.WAIT ? Crowd.await(limiter, key) : admission;
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.control.limit;
 
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.Admission;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.testkit.Admissions;
 import io.weir.node.testkit.Answer;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ final class Crowd implements AutoCloseable {
     void add(Limiter limiter, String key, long pauseNanos) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         Thread thread = new Thread(() -> {
-            LimitAnswer answer = new LimitAnswer();
+            LimitStatus answer = new LimitStatus();
             while (!over) {
                 ask(limiter, bytes, answer);
                 LockSupport.parkNanos(pauseNanos);
@@ -36,7 +36,7 @@ final class Crowd implements AutoCloseable {
         thread.start();
     }
 
-    private void ask(Limiter limiter, byte[] key, LimitAnswer answer) {
+    private void ask(Limiter limiter, byte[] key, LimitStatus answer) {
         long sent = System.nanoTime();
         Admission admission = limiter.admit(key, 0, key.length, sent, answer);
         if (admission == Admission.WAIT) {

@@ -13,7 +13,7 @@ import io.weir.config.model.RequestKey;
 import io.weir.node.control.limit.ClusterLimits;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.policy.api.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -193,7 +193,7 @@ class MembershipTest {
         Limiter limiter = limits.of(new Policy.RateLimit("any", byAddress, 100, 100, Policy.WhenOwnerLost.SHARE));
         for (int client = 0; client < 20; client++) {
             byte[] key = ("client-" + client).getBytes(StandardCharsets.UTF_8);
-            if (limiter.admit(key, 0, key.length, System.nanoTime(), new LimitAnswer()) == Limiter.Admission.WAIT) {
+            if (limiter.admit(key, 0, key.length, System.nanoTime(), new LimitStatus()) == Limiter.Admission.WAIT) {
                 CompletableFuture<Limiter.Admission> decided = new CompletableFuture<>();
                 limiter.await(key, 0, key.length, Runnable::run, (admission, later) -> decided.complete(admission));
                 decided.join();

@@ -142,7 +142,7 @@ final class ClusterReplaysTest {
 
     private static CompletableFuture<Seen> asked(ClusterReplays node, Mark mark) {
         CompletableFuture<Seen> answer = new CompletableFuture<>();
-        node.show(mark, Runnable::run, answer::complete);
+        node.check(mark, Runnable::run, answer::complete);
         return answer;
     }
 

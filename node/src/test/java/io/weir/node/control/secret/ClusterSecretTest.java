@@ -71,7 +71,7 @@ final class ClusterSecretTest {
         assertNull(of(A).open("certificate", "other", sealed));
         assertNull(of(A).open("certificateshop", "", sealed));
         assertNull(of(B).open("certificate", "shop", sealed));
-        assertNull(Sealing.IMPOSSIBLE.open("certificate", "shop", sealed));
+        assertNull(Sealing.UNAVAILABLE.open("certificate", "shop", sealed));
     }
 
     @Test

@@ -128,12 +128,12 @@ final class ClusterTicketKeysTest {
                 routes: [{ name: all, match: { path: /** }, respond: { body: hello } }]
                 """;
         try (InProcessCluster cluster = InProcessCluster.of(2, folder)) {
-            Listening a = start(cluster.system(0), Sealing.IMPOSSIBLE);
-            Listening b = start(cluster.system(1), Sealing.IMPOSSIBLE);
+            Listening a = start(cluster.system(0), Sealing.UNAVAILABLE);
+            Listening b = start(cluster.system(1), Sealing.UNAVAILABLE);
             awaitSame(1, List.of(a, b));
             TlsResources portsA = certificates.ports(TlsEngine.BORINGSSL, a.keys);
             TlsResources portsB = certificates.ports(TlsEngine.BORINGSSL, b.keys);
-            TlsResources alone = certificates.ports(TlsEngine.BORINGSSL, TicketKeys.OWN);
+            TlsResources alone = certificates.ports(TlsEngine.BORINGSSL, TicketKeys.NODE_LOCAL);
             try (TestGateway first = TestGateway.start(portsA, document);
                     TestGateway second = TestGateway.start(portsB, document);
                     TestGateway stranger = TestGateway.start(alone, document)) {

@@ -64,7 +64,7 @@ final class ClusterVaultTest {
             Vault d = ClusterVault.start(cluster.grow(), Secret.of(2));
             Await.until(() -> "it is known to be unreadable", () -> d.isUnreadable(SHOP));
             assertTrue(d.get(SHOP).isEmpty());
-            Vault e = ClusterVault.start(cluster.system(1), Sealing.IMPOSSIBLE);
+            Vault e = ClusterVault.start(cluster.system(1), Sealing.UNAVAILABLE);
             assertFalse(e.isAvailable());
             assertThrows(IllegalStateException.class, () -> e.put(SHOP, ONE));
             assertArrayEquals(TWO, a.get(SHOP).orElseThrow());

@@ -70,7 +70,7 @@ class Http2ClientsTest {
                 .put("example-com", ca.leaf("localhost").hosts("localhost").issue());
         try (TestBackend backend = TestBackend.answering(request -> TestBackend.ok("you said " + request.body()));
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(TlsEngine.best(), TicketKeys.OWN),
+                        certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
                         Documents.to(backend).tls("", "example-com").toString())) {
             HttpClient client = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_2)

@@ -178,7 +178,7 @@ class Http2PoliciesTest {
                 .put("example-com", ca.leaf("localhost").hosts("localhost").issue());
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(TlsEngine.best(), TicketKeys.OWN),
+                        certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
                         Documents.to(backend).tls("", "example-com").toString());
                 FrameClient client = FrameClient.secure(gateway.address("public"), ca.trusting(), "localhost")) {
             FrameClient.Answer answer = client.answer(client.get("/"));
@@ -214,7 +214,7 @@ class Http2PoliciesTest {
                 .put("example-com", ca.leaf("localhost").hosts("localhost").issue());
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(TlsEngine.best(), TicketKeys.OWN),
+                        certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
                         Documents.to(backend)
                                 .tls("", "example-com")
                                 .listener("trusted: [127.0.0.0/8], proxy-protocol: accept")

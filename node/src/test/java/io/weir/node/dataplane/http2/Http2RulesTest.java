@@ -109,7 +109,7 @@ class Http2RulesTest {
         TestCertificates certificates = new TestCertificates()
                 .put("example-com", ca.leaf("localhost").hosts("localhost").issue());
         try (TestGateway gateway = TestGateway.start(
-                        certificates.ports(TlsEngine.best(), TicketKeys.OWN),
+                        certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
                         Documents.to(BACKEND).tls("", "example-com").toString());
                 FrameClient client = FrameClient.agreed(gateway.address("public"), ca.trusting(), "localhost")) {
             client.raw("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

@@ -50,7 +50,7 @@ final class CertificateRulesTest {
         TestCertificates certificates = new TestCertificates()
                 .put("example-com", SERVERS.leaf("example.com").issue());
         gateway = TestGateway.start(
-                certificates.ports(TlsEngine.best(), TicketKeys.OWN),
+                certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
                 Documents.to(BACKEND)
                         .tls("client: { trust: \"file:%s\", mode: optional }".formatted(trust), "example-com")
                         .more(RULES)

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
@@ -72,7 +72,7 @@ class ClientCertificatesTest {
 
     private static TestGateway gateway(TlsEngine engine, String more) {
         return TestGateway.start(
-                CERTIFICATES.ports(engine, TicketKeys.OWN),
+                CERTIFICATES.ports(engine, TicketKeys.NODE_LOCAL),
                 Documents.to(BACKEND).tls(client(more), "example-com").toString());
     }
 
@@ -112,7 +112,7 @@ class ClientCertificatesTest {
         try (TestGateway gateway = gateway(engine, terms)) {
             assertThat(answers(gateway, shown, "TLSv1.3")).as(why).isEqualTo(accepted);
             assertThat(answers(gateway, shown, "TLSv1.2")).as(why).isEqualTo(accepted);
-            TlsHandshake expected = accepted ? TlsHandshake.FULL : TlsHandshake.CLIENT_CERTIFICATE;
+            TlsHandshakeOutcome expected = accepted ? TlsHandshakeOutcome.FULL : TlsHandshakeOutcome.CLIENT_CERTIFICATE;
             if (shown == null
                     || !shown.leaf()
                             .getIssuerX500Principal()
@@ -196,14 +196,14 @@ class ClientCertificatesTest {
                 Documents.to(BACKEND).tls(terms, "example-com").toString())) {
             assertThat(resumes(gateway, sessions, version)).isTrue();
             assertThat(resumes(gateway, sessions, version)).isTrue();
-            assertThat(gateway.handshakes()).containsExactly(TlsHandshake.FULL, TlsHandshake.RESUMED);
+            assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.RESUMED);
             Files.writeString(list, CLIENTS.crl(GOOD.leaf()));
             gateway.plane().refreshTls();
             assertThat(resumes(gateway, sessions, version)).isFalse();
             Await.until(
                     () -> "three handshakes: " + gateway.handshakes(),
                     () -> gateway.handshakes().size() == 3);
-            assertThat(gateway.handshakes().get(2)).isEqualTo(TlsHandshake.CLIENT_CERTIFICATE);
+            assertThat(gateway.handshakes().get(2)).isEqualTo(TlsHandshakeOutcome.CLIENT_CERTIFICATE);
         }
     }
 

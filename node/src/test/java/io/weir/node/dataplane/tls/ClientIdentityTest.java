@@ -55,7 +55,7 @@ final class ClientIdentityTest {
         String terms = "client: { trust: \"file:%s\", mode: optional }".formatted(trust);
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(engine, TicketKeys.OWN),
+                        certificates.ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.to(backend)
                                 .tls(terms, "example-com")
                                 .route("policies: [in]")

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weir.node.control.certificates.MadeByHand;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Logged;
@@ -38,7 +38,7 @@ class HttpsTest {
 
     private static TestGateway gateway(TlsEngine engine, Documents document) {
         return TestGateway.start(
-                CERTIFICATES.ports(engine, TicketKeys.OWN),
+                CERTIFICATES.ports(engine, TicketKeys.NODE_LOCAL),
                 document.tls("", "example-com").toString());
     }
 
@@ -57,7 +57,7 @@ class HttpsTest {
                 client.send("POST / HTTP/1.1\r\nHost: example.com\r\nContent-Length: " + size + "\r\n\r\n" + body);
                 assertThat(client.answer().body()).as(size + " bytes").isEqualTo(body);
             }
-            assertThat(gateway.handshakes()).containsExactly(TlsHandshake.FULL);
+            assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL);
             assertThat(backend.request().values("x-forwarded-proto")).containsExactly("https");
         }
     }
@@ -114,7 +114,7 @@ class HttpsTest {
             Await.until(
                     () -> "two: " + gateway.handshakes(),
                     () -> gateway.handshakes().size() == 2);
-            assertThat(gateway.handshakes()).containsOnly(TlsHandshake.NOT_TLS);
+            assertThat(gateway.handshakes()).containsOnly(TlsHandshakeOutcome.NOT_TLS);
             assertThat(logged.lines()).isEmpty();
         }
     }
@@ -144,7 +144,11 @@ class HttpsTest {
                     () -> "four: " + gateway.handshakes(),
                     () -> gateway.handshakes().size() == 4);
             assertThat(gateway.handshakes())
-                    .containsExactly(TlsHandshake.FAILED, TlsHandshake.GONE, TlsHandshake.TIMEOUT, TlsHandshake.FAILED);
+                    .containsExactly(
+                            TlsHandshakeOutcome.FAILED,
+                            TlsHandshakeOutcome.GONE,
+                            TlsHandshakeOutcome.TIMEOUT,
+                            TlsHandshakeOutcome.FAILED);
             assertThat(logged.lines()).isEmpty();
             Await.until(() -> "all closed", () -> gateway.connections() == 0);
         }
@@ -221,14 +225,14 @@ class HttpsTest {
                 .challenge("new.example", CA.leaf("new.example").issue());
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(engine, TicketKeys.OWN),
+                        certificates.ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.to(backend).tls("", "example-com").toString())) {
             String open = challenge(gateway, "new.example");
             assertThat(open)
                     .contains("ALPN protocol: acme-tls/1", "subject=CN = new.example")
                     .doesNotContain("HTTP/1.1");
             assertThat(challenge(gateway, "example.com")).contains("alert number 120");
-            assertThat(gateway.handshakes()).containsExactly(TlsHandshake.FULL, TlsHandshake.NO_PROTOCOL);
+            assertThat(gateway.handshakes()).containsExactly(TlsHandshakeOutcome.FULL, TlsHandshakeOutcome.NO_PROTOCOL);
         }
     }
 
@@ -244,14 +248,15 @@ class HttpsTest {
         TestCertificates certificates = new TestCertificates();
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(engine, TicketKeys.OWN),
+                        certificates.ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.to(backend).tls("", "example-com").toString())) {
             assertThatThrownBy(() -> client(gateway)).isInstanceOf(java.io.UncheckedIOException.class);
             certificates.put("example-com", CERTIFICATE);
             try (WireClient client = client(gateway)) {
                 assertThat(client.get("/").status()).isEqualTo(200);
             }
-            assertThat(gateway.handshakes()).containsExactly(TlsHandshake.UNKNOWN_NAME, TlsHandshake.FULL);
+            assertThat(gateway.handshakes())
+                    .containsExactly(TlsHandshakeOutcome.UNKNOWN_NAME, TlsHandshakeOutcome.FULL);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
@@ -49,7 +49,7 @@ class ReplacedCertificateTest {
                 new TestCertificates().put("example-com", CA.leaf("example.com").issue());
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.start(
-                        certificates.ports(engine, TicketKeys.OWN),
+                        certificates.ports(engine, TicketKeys.NODE_LOCAL),
                         Documents.to(backend).tls("", "example-com").toString());
                 WireClient kept = WireClient.secure(gateway.address("public"), CA.trusting(), "example.com")) {
             List<Thread> threads = new ArrayList<>();
@@ -77,7 +77,7 @@ class ReplacedCertificateTest {
                 thread.join();
             }
             assertThat(failures).isEmpty();
-            assertThat(gateway.handshakes()).containsOnly(TlsHandshake.FULL);
+            assertThat(gateway.handshakes()).containsOnly(TlsHandshakeOutcome.FULL);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.weir.node.dataplane.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.weir.node.state.Recorder.TlsHandshake;
+import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TicketKeys.TicketKey;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.OpensslClient;
@@ -57,7 +57,7 @@ class TicketsTest {
                                 "name: " + listener + ", address: \"" + address + '"'));
     }
 
-    private static TlsHandshake connect(TestGateway node, String listener, SSLContext client, String version) {
+    private static TlsHandshakeOutcome connect(TestGateway node, String listener, SSLContext client, String version) {
         try (WireClient wire = WireClient.secure(
                 node.address(listener),
                 client,
@@ -65,7 +65,7 @@ class TicketsTest {
                 parameters -> parameters.setProtocols(new String[] {version}))) {
             assertThat(wire.get("/").status()).isEqualTo(200);
         }
-        List<TlsHandshake> all = node.handshakes();
+        List<TlsHandshakeOutcome> all = node.handshakes();
         return all.get(all.size() - 1);
     }
 
@@ -76,9 +76,9 @@ class TicketsTest {
         SSLContext client = CA.trusting();
         try (TestGateway one = node("public");
                 TestGateway two = node("public", one)) {
-            assertThat(connect(one, "public", client, version)).isEqualTo(TlsHandshake.FULL);
-            assertThat(connect(two, "public", client, version)).isEqualTo(TlsHandshake.RESUMED);
-            assertThat(connect(one, "public", client, version)).isEqualTo(TlsHandshake.RESUMED);
+            assertThat(connect(one, "public", client, version)).isEqualTo(TlsHandshakeOutcome.FULL);
+            assertThat(connect(two, "public", client, version)).isEqualTo(TlsHandshakeOutcome.RESUMED);
+            assertThat(connect(one, "public", client, version)).isEqualTo(TlsHandshakeOutcome.RESUMED);
         }
     }
 
@@ -113,18 +113,18 @@ class TicketsTest {
         SSLContext client = CA.trusting();
         SSLContext late = CA.trusting();
         try (TestGateway node = node("public")) {
-            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshake.FULL);
-            assertThat(connect(node, "public", late, version)).isEqualTo(TlsHandshake.FULL);
+            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshakeOutcome.FULL);
+            assertThat(connect(node, "public", late, version)).isEqualTo(TlsHandshakeOutcome.FULL);
             TicketKey second = SharedTickets.key(true);
             tickets.rotate(new TicketKey(first.name(), first.hmac(), first.aes(), false), second);
-            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshake.RESUMED);
+            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshakeOutcome.RESUMED);
             tickets.rotate(second);
             assertThat(connect(node, "public", client, version))
                     .as("it was given another one, made with the second key")
-                    .isEqualTo(TlsHandshake.RESUMED);
+                    .isEqualTo(TlsHandshakeOutcome.RESUMED);
             assertThat(connect(node, "public", late, version))
                     .as("its ticket is of the first key")
-                    .isEqualTo(TlsHandshake.FULL);
+                    .isEqualTo(TlsHandshakeOutcome.FULL);
         }
     }
 
@@ -135,8 +135,8 @@ class TicketsTest {
         SSLContext client = CA.trusting();
         try (TestGateway one = node("public");
                 TestGateway two = node("inner", one)) {
-            assertThat(connect(one, "public", client, version)).isEqualTo(TlsHandshake.FULL);
-            assertThat(connect(two, "inner", client, version)).isEqualTo(TlsHandshake.FULL);
+            assertThat(connect(one, "public", client, version)).isEqualTo(TlsHandshakeOutcome.FULL);
+            assertThat(connect(two, "inner", client, version)).isEqualTo(TlsHandshakeOutcome.FULL);
         }
     }
 
@@ -145,8 +145,8 @@ class TicketsTest {
     void aNodeWithoutSharedKeysResumesItsOwn(String version) {
         SSLContext client = CA.trusting();
         try (TestGateway node = node("public")) {
-            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshake.FULL);
-            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshake.RESUMED);
+            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshakeOutcome.FULL);
+            assertThat(connect(node, "public", client, version)).isEqualTo(TlsHandshakeOutcome.RESUMED);
         }
     }
 }

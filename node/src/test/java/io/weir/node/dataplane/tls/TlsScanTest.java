@@ -43,7 +43,7 @@ class TlsScanTest {
                         CA.leaf("example.com").hosts("*.example.com").rsa().issue())
                 .put("other", CA.leaf("other.example").issue());
         for (TlsEngine engine : TlsEngine.values()) {
-            GATEWAYS.put(engine, TestGateway.start(certificates.ports(engine, TicketKeys.OWN), document()));
+            GATEWAYS.put(engine, TestGateway.start(certificates.ports(engine, TicketKeys.NODE_LOCAL), document()));
         }
     }
 

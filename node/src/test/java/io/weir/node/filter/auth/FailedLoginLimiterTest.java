@@ -12,7 +12,7 @@ import io.weir.node.filter.CompilerPorts;
 import io.weir.node.filter.HostResolver;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Limiter;
-import io.weir.node.state.Limiter.LimitAnswer;
+import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Revocations;
 import io.weir.node.testkit.FakePorts;
@@ -158,7 +158,7 @@ final class FailedLoginLimiterTest {
         public Limiter of(Policy.RateLimit policy) {
             return new Limiter() {
                 @Override
-                public Admission admit(byte[] key, int start, int end, long nowNanos, LimitAnswer answer) {
+                public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
                     String bucket = policy.name() + HexFormat.of().formatHex(Arrays.copyOfRange(key, start, end));
                     answer.set(0, Duration.ofMinutes(1).toNanos());
                     return taken.merge(bucket, 1L, Long::sum) <= policy.burst() ? Admission.ADMITTED : Admission.DENIED;

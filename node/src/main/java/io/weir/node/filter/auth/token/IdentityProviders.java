@@ -13,7 +13,7 @@ import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.ProviderClient.TrustedCertificates;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ProviderCounters;
-import io.weir.node.state.Revocations.SessionEnds;
+import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.BoundedWork;
@@ -47,7 +47,7 @@ public final class IdentityProviders implements ProviderCounters {
 
     private final Secrets secrets;
     private final Sealing sealing;
-    private final SessionEnds ends;
+    private final SessionRevoker ends;
     private final TokenClock clock;
     private final BoundedWork work;
     private final ProviderClient providerCalls;
@@ -67,12 +67,17 @@ public final class IdentityProviders implements ProviderCounters {
     private record Source(String issuer, TokenKeys keys) {}
 
     /** @param workers where signatures are checked and files read; may block */
-    public IdentityProviders(HttpCalls calls, Secrets secrets, Sealing sealing, Executor workers, SessionEnds ends) {
+    public IdentityProviders(HttpCalls calls, Secrets secrets, Sealing sealing, Executor workers, SessionRevoker ends) {
         this(calls, secrets, sealing, workers, ends, TokenClock.SYSTEM);
     }
 
     IdentityProviders(
-            HttpCalls calls, Secrets secrets, Sealing sealing, Executor workers, SessionEnds ends, TokenClock clock) {
+            HttpCalls calls,
+            Secrets secrets,
+            Sealing sealing,
+            Executor workers,
+            SessionRevoker ends,
+            TokenClock clock) {
         this.ends = ends;
         this.secrets = secrets;
         this.sealing = sealing;
@@ -131,8 +136,8 @@ public final class IdentityProviders implements ProviderCounters {
      * @throws StagingException when a secret that is referred to cannot be read here, or the node cannot seal cookies
      */
     public LoginFlow logins(Credential.Oidc oidc) {
-        if (!sealing.isPossible()) {
-            throw new StagingException("browser sessions must be encrypted. " + Sealing.HOW);
+        if (!sealing.isAvailable()) {
+            throw new StagingException("browser sessions must be encrypted. " + Sealing.NO_SECRET_MESSAGE);
         }
         check(oidc.clientSecret());
         KeySource source = source(oidc.issuer(), oidc.keys());

@@ -6,7 +6,7 @@ import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.LoginTicket.LoginStates;
 import io.weir.node.filter.auth.token.SessionRefresh.RefreshResult;
 import io.weir.node.state.Replays;
-import io.weir.node.state.Revocations.SessionEnds;
+import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealing;
 import io.weir.protocol.hash.Sha256;
 import java.net.URI;
@@ -95,7 +95,7 @@ public final class LoginFlow {
     private final CodeExchange redemption;
     private final SessionRefresh refresh;
     private final LogoutTokens logouts;
-    private final SessionEnds ends;
+    private final SessionRevoker ends;
     private final LoginStates states = new LoginStates();
     private final AtomicInteger ending = new AtomicInteger();
 
@@ -106,7 +106,7 @@ public final class LoginFlow {
             TokenValidator logoutTokens,
             ProviderClient calls,
             Sealing sealing,
-            SessionEnds ends,
+            SessionRevoker ends,
             TokenClock clock) {
         this.policy = policy;
         this.source = source;

@@ -5,7 +5,7 @@ import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
 import io.weir.node.filter.auth.token.TokenValidator.Outcome;
 import io.weir.node.state.Replays;
 import io.weir.node.state.Replays.Seen;
-import io.weir.node.state.Revocations.SessionEnds;
+import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
@@ -36,10 +36,10 @@ final class LogoutTokens {
     private final Credential.Oidc policy;
     private final TokenValidator judge;
     private final ProviderSessions names;
-    private final SessionEnds ends;
+    private final SessionRevoker ends;
     private final TokenClock clock;
 
-    LogoutTokens(Credential.Oidc policy, TokenValidator judge, SessionEnds ends, TokenClock clock) {
+    LogoutTokens(Credential.Oidc policy, TokenValidator judge, SessionRevoker ends, TokenClock clock) {
         this.policy = policy;
         this.judge = judge;
         this.names = new ProviderSessions(policy);
@@ -61,7 +61,7 @@ final class LogoutTokens {
             return;
         }
         Map<String, Object> claims = good.token().claims();
-        replays.show(mark(claims), loop, seen -> {
+        replays.check(mark(claims), loop, seen -> {
             if (seen == Seen.AGAIN) {
                 then.accept(Result.BAD);
             } else {

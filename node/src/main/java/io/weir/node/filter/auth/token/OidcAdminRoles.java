@@ -79,7 +79,7 @@ public final class OidcAdminRoles implements AdminIssuer {
     }
 
     @Override
-    public CompletionStage<Answer> holder(String token) {
+    public CompletionStage<Result> holder(String token) {
         byte[] bytes = token.getBytes(StandardCharsets.UTF_8);
         byte[] hash = Sha256.of(bytes);
         VerifiedToken known = judge.cached(hash);
@@ -94,24 +94,24 @@ public final class OidcAdminRoles implements AdminIssuer {
         return later.thenApply(this::answer);
     }
 
-    private Answer answer(TokenValidator.Outcome outcome) {
+    private Result answer(TokenValidator.Outcome outcome) {
         if (outcome instanceof TokenValidator.Outcome.Good good) {
             return holder(good.token());
         }
-        return outcome instanceof TokenValidator.Outcome.Unknown ? Answer.UNKNOWN : Answer.NOBODY;
+        return outcome instanceof TokenValidator.Outcome.Unknown ? Result.UNKNOWN : Result.INVALID;
     }
 
-    private Answer holder(VerifiedToken token) {
+    private Result holder(VerifiedToken token) {
         Map<String, Object> claims = token.claims();
         String name = Claims.text(claims, nameClaim);
         String id = Claims.text(claims, "jti");
         boolean revoked = !id.isEmpty() && revocations.isRevoked(Revocations.Kind.TOKEN, id);
         if (revoked || !isName(name)) {
-            return Answer.NOBODY;
+            return Result.INVALID;
         }
         return roles.rank(claims)
-                .<Answer>map(rank -> new Answer.Holder(name, RANKS.get(rank)))
-                .orElseGet(() -> new Answer.NoRole(name));
+                .<Result>map(rank -> new Result.Holder(name, RANKS.get(rank)))
+                .orElseGet(() -> new Result.NoRole(name));
     }
 
     /** The name is written to the history, the audit log and tab-separated token and revocation records. */

@@ -111,7 +111,7 @@ final class SessionRefresh {
                 .whenCompleteAsync(
                         (result, failure) -> then.accept(failure == null ? result : RefreshResult.UNKNOWN), loop);
         if (others == null) {
-            replays.show(mark(generation), loop, seen -> {
+            replays.check(mark(generation), loop, seen -> {
                 if (seen == Seen.FIRST && clock.nanos() - quietUntil >= 0) {
                     ask(session, loop, mine);
                 } else {
