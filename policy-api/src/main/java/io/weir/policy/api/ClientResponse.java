@@ -17,7 +17,7 @@ public interface ClientResponse {
      */
     void send(int status, String contentType, byte[] body);
 
-    /** Responds with a stored response. Also allowed in the calls of an {@link AnswerWatch}. */
+    /** Responds with a stored response. Also allowed in the calls of an {@link ResponseObserver}. */
     void serve(ServedAnswer response);
 
     /** The same with a response that may still be arriving. */
@@ -39,5 +39,5 @@ public interface ClientResponse {
     void decode(long maxBytes);
 
     /** Observes the response on its way. Returns false if the request has ended already. */
-    boolean watch(AnswerWatch watch);
+    boolean watch(ResponseObserver watch);
 }

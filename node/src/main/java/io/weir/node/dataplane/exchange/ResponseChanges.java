@@ -2,9 +2,9 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.node.filter.coding.DecompressedResponse;
 import io.weir.policy.api.AnswerTranslation;
-import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.LiveAnswer;
+import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
@@ -113,7 +113,7 @@ final class ResponseChanges implements ClientResponse {
     }
 
     @Override
-    public boolean watch(AnswerWatch watch) {
+    public boolean watch(ResponseObserver watch) {
         if (exchange.phase() == Phase.DONE) {
             return false;
         }

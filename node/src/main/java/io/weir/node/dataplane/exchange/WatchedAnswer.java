@@ -3,19 +3,19 @@ package io.weir.node.dataplane.exchange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseObserver;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 
 /** Feeds a response to an observer, without transfer framing. One exchange; confined to its loop. */
 final class WatchedAnswer {
-    private final AnswerWatch watch;
+    private final ResponseObserver watch;
     private @Nullable BodyReader chunks;
     private boolean silent;
     private boolean over;
 
-    WatchedAnswer(AnswerWatch watch) {
+    WatchedAnswer(ResponseObserver watch) {
         this.watch = watch;
     }
 

@@ -1,8 +1,8 @@
 package io.weir.policy.cache;
 
-import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseObserver;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.RequestHead;
@@ -29,7 +29,7 @@ public final class InvalidationFilter implements Filter {
     }
 
     /** After a successful unsafe request, invalidates its URL and those named in the response (RFC 9111 §4.4). */
-    static final class Invalidation implements AnswerWatch {
+    static final class Invalidation implements ResponseObserver {
         private final CacheStores stores;
         private final ResourceAliases same;
         private final boolean secure;

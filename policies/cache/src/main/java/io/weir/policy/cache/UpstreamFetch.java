@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
-import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.CacheResponder.CacheStatus;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;
@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** An upstream fetch. Stores the response as it streams, or revalidates an entry (RFC 9111 §3, §4.3). */
-final class UpstreamFetch implements AnswerWatch {
+final class UpstreamFetch implements ResponseObserver {
     private final CacheStore store;
     private final CacheRequest asked;
     private final @Nullable PendingFetch flight;
@@ -289,7 +289,7 @@ final class UpstreamFetch implements AnswerWatch {
     }
 
     /** Uses a HEAD response to freshen the stored entry, or to drop it if it has changed (RFC 9111 §4.3.5). */
-    static final class HeadFetch implements AnswerWatch {
+    static final class HeadFetch implements ResponseObserver {
         private final CacheStore store;
         private final @Nullable CachedResponse known;
         private final String forwarded;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.config.model.Route.Rewrite;
-import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -13,6 +12,7 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.PeerReplyListener;
+import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.policy.cache.CacheStores.CachePeers;
@@ -206,7 +206,7 @@ final class PeerSimulationTest {
         private final RequestHead head;
         private final StringBuilder fields = new StringBuilder();
         private final Consumer<Sim> answered;
-        private @Nullable AnswerWatch watch;
+        private @Nullable ResponseObserver watch;
         private @Nullable ServedAnswer served;
         private @Nullable LiveAnswer live;
         private @Nullable Problem denied;
@@ -401,7 +401,7 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public boolean watch(AnswerWatch newWatch) {
+        public boolean watch(ResponseObserver newWatch) {
             watch = newWatch;
             return true;
         }
@@ -527,7 +527,7 @@ final class PeerSimulationTest {
         byte[] head = ("HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nCache-Tag: t\r\nETag: \"" + version
                         + "\"\r\nContent-Length: " + body.length() + "\r\n\r\n")
                 .getBytes(US_ASCII);
-        AnswerWatch watch = Objects.requireNonNull(exchange.watch, "who asks a backend watches");
+        ResponseObserver watch = Objects.requireNonNull(exchange.watch, "who asks a backend watches");
         List<Runnable> steps = new ArrayList<>();
         steps.add(() -> {
             ParsedResponse parsed = new ParsedResponse();

@@ -1,7 +1,6 @@
 package io.weir.policy.api.testkit;
 
 import io.weir.policy.api.AnswerTranslation;
-import io.weir.policy.api.AnswerWatch;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.DenialReason;
@@ -14,6 +13,7 @@ import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.RequestTranslation;
+import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.UpstreamRequest;
@@ -263,7 +263,7 @@ public interface StubContext
     }
 
     @Override
-    default boolean watch(AnswerWatch watch) {
+    default boolean watch(ResponseObserver watch) {
         throw new UnsupportedOperationException();
     }
 }

@@ -3,7 +3,7 @@ package io.weir.policy.api;
 import io.weir.protocol.http.ParsedResponse;
 
 /** Observes the upstream response and may replace it ({@link FilterContext#serve}). One per exchange; confined to its loop. */
-public interface AnswerWatch {
+public interface ResponseObserver {
     /**
      * Receives the head before it is sent; headers may still be added.
      *
