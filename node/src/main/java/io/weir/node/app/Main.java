@@ -7,7 +7,7 @@ import io.weir.node.app.cert.CertCommand;
 import io.weir.node.app.demo.DemoBackend.DemoBackendCommand;
 import io.weir.node.app.demo.DemoCommand;
 import io.weir.node.control.audit.AuditCheck;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ public final class Main {
 
         private ConfigChecker.Findings contracts(GatewayConfig document) {
             Path folder = file.toAbsolutePath().getParent();
-            DocumentFiles files = new DocumentFiles(folder == null ? Path.of("") : folder);
+            ConfigFiles files = new ConfigFiles(folder == null ? Path.of("") : folder);
             List<String> mistakes = new ArrayList<>();
             List<String> warnings = new ArrayList<>();
             for (PolicyModule module : PolicyModule.all()) {

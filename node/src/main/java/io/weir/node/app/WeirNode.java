@@ -39,7 +39,7 @@ import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Spread;
 import io.weir.node.telemetry.Telemetry;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -299,7 +299,7 @@ final class WeirNode implements RejoinLoop.Node {
                 secrets,
                 control.revocations().index(),
                 calls,
-                new DocumentFiles(CertificateWiring.documentFolder(settings)),
+                new ConfigFiles(CertificateWiring.documentFolder(settings)),
                 CryptoWorkers.start(),
                 providers,
                 control.replays(),

@@ -11,7 +11,7 @@ import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.SessionDesk;
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import java.util.concurrent.Executor;
 
 /**
@@ -32,7 +32,7 @@ public record CompilerPorts(
         Secrets secrets,
         Revocations revocations,
         HttpCalls calls,
-        DocumentFiles files,
+        ConfigFiles files,
         Executor workers,
         IdentityProviders providers,
         Replays replays,

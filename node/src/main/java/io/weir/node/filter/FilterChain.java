@@ -35,7 +35,7 @@ import io.weir.node.filter.rewrite.RewriteFilter;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.RouteRules;
@@ -146,7 +146,7 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     @Override
-    public DocumentFiles files() {
+    public ConfigFiles files() {
         return ports.files();
     }
 

@@ -24,7 +24,7 @@ import io.weir.node.state.RoutePlan;
 import io.weir.node.state.RoutePlan.WeightedTargets;
 import io.weir.node.state.Routing;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.RouteRules;
@@ -51,7 +51,7 @@ final class RouteCompiler {
     private final GatewayConfig document;
     private final Map<String, UpstreamPlan> upstreams;
     private final FilterChain chain;
-    private final DocumentFiles files;
+    private final ConfigFiles files;
     private final HeapGuard guard = HeapGuard.start();
     private final List<RoutePlan> plans = new ArrayList<>();
     private final List<RouteSpec> specs = new ArrayList<>();

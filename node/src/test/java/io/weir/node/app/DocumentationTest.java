@@ -3,7 +3,7 @@ package io.weir.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.parse.ConfigChecker;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.validate.ValidationFilters.ContractFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -72,7 +72,7 @@ class DocumentationTest {
                 int status = ConfigChecker.run(
                         file,
                         new PrintStream(findings, true, StandardCharsets.UTF_8),
-                        configuration -> ContractFiles.of(configuration, new DocumentFiles(folder)));
+                        configuration -> ContractFiles.of(configuration, new ConfigFiles(folder)));
                 if (status != 0) {
                     wrong.add(document + ": " + findings.toString(StandardCharsets.UTF_8) + block.group(1));
                 }

@@ -17,7 +17,7 @@ import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealing;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.SessionDesk;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.cache.CacheStores;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -107,7 +107,7 @@ public final class FakePorts {
                 NO_SECRETS,
                 Revocations.NONE,
                 FakePorts::nobodyThere,
-                new DocumentFiles(Path.of("")),
+                new ConfigFiles(Path.of("")),
                 Runnable::run,
                 new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealing.UNAVAILABLE, Runnable::run, NO_ENDS),
                 new LocalReplays(),

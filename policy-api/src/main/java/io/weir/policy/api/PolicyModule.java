@@ -24,7 +24,7 @@ public interface PolicyModule extends PolicyKind.Provider {
     void addFilters(Filters filters, Gateway gateway);
 
     /** For {@code weir check}: examines the files that a valid configuration refers to. */
-    default ConfigChecker.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
+    default ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
         return new ConfigChecker.Findings(List.of(), List.of());
     }
 
@@ -49,7 +49,7 @@ public interface PolicyModule extends PolicyKind.Provider {
     interface Gateway {
         GatewayConfig configuration();
 
-        DocumentFiles files();
+        ConfigFiles files();
 
         /** A new queue for work that takes too long for an event loop. */
         BoundedWork workers(int maxWaiting);

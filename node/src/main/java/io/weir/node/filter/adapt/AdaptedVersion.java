@@ -7,7 +7,7 @@ import io.weir.config.model.Api.Adaptation;
 import io.weir.config.parse.ExampleFile;
 import io.weir.config.parse.ParseResult.Mistake;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.HeaderName;
@@ -39,7 +39,7 @@ public record AdaptedVersion(
      * @param version one of the api's, an adaptation
      * @throws io.weir.policy.api.StagingException when an example in a file does not hold
      */
-    public static AdaptedVersion of(Api api, Api.Version version, DocumentFiles files) {
+    public static AdaptedVersion of(Api api, Api.Version version, ConfigFiles files) {
         ExampleFileCheck.verify(version, files);
         List<Api.Version> versions = api.chain(version);
         List<Adaptation> adaptations = versions.stream()
@@ -82,13 +82,13 @@ public record AdaptedVersion(
         private ExampleFileCheck() {}
 
         /** @throws StagingException if the file cannot be read or an example fails */
-        static void verify(Api.Version version, DocumentFiles files) {
+        static void verify(Api.Version version, ConfigFiles files) {
             version.adapt()
                     .ifPresent(adaptation ->
                             adaptation.exampleFile().ifPresent(reference -> verify(adaptation, reference, files)));
         }
 
-        private static void verify(Adaptation adaptation, String reference, DocumentFiles files) {
+        private static void verify(Adaptation adaptation, String reference, ConfigFiles files) {
             String text = new String(files.read(reference, MAX_BYTES), StandardCharsets.UTF_8);
             List<Mistake> mistakes = ExampleFile.verify(adaptation, text, reference);
             if (!mistakes.isEmpty()) {

@@ -3,7 +3,7 @@ package io.weir.node.filter.protect;
 import io.weir.config.model.ProtectionPolicy;
 import io.weir.node.decide.protect.AddressSet;
 import io.weir.node.decide.protect.AddressSet.IpNetwork;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StagingException;
@@ -20,7 +20,7 @@ public final class AddressFilter implements Filter {
     private final AddressSet allow;
     private final boolean everybody;
 
-    public AddressFilter(ProtectionPolicy.Address policy, DocumentFiles files) {
+    public AddressFilter(ProtectionPolicy.Address policy, ConfigFiles files) {
         deny = NetworkList.read(policy.deny(), files);
         allow = NetworkList.read(policy.allow(), files);
         everybody = policy.allow().isEmpty();
@@ -43,7 +43,7 @@ public final class AddressFilter implements Filter {
         private NetworkList() {}
 
         /** @throws StagingException with file and line where something is no network */
-        static AddressSet read(List<String> entries, DocumentFiles files) {
+        static AddressSet read(List<String> entries, ConfigFiles files) {
             List<IpNetwork> networks = new ArrayList<>();
             for (String entry : entries) {
                 if (entry.startsWith("file:")) {

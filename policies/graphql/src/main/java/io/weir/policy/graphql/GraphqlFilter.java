@@ -7,7 +7,7 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.EnumNames;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.graphql.GraphqlProblems.GraphqlRejection;
@@ -48,7 +48,7 @@ public final class GraphqlFilter implements Filter {
     private final QueryChecker examination;
     private final BoundedWork workers;
 
-    public GraphqlFilter(GraphqlPolicy policy, DocumentFiles files, BoundedWork workers) {
+    public GraphqlFilter(GraphqlPolicy policy, ConfigFiles files, BoundedWork workers) {
         this.policy = policy;
         this.workers = workers;
         json = new JsonLimits(64, 10_000, 100_000, policy.bodyBytes(), 1_000, false);

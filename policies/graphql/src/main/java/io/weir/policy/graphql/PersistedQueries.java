@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.support.ContractSource;
 import io.weir.policy.graphql.GraphqlPolicy.Persisted;
@@ -37,7 +37,7 @@ final class PersistedQueries {
     }
 
     /** @throws io.weir.policy.api.StagingException when one of them is none */
-    static PersistedQueries of(String policy, Optional<Persisted> persisted, QueryReader reader, DocumentFiles files) {
+    static PersistedQueries of(String policy, Optional<Persisted> persisted, QueryReader reader, ConfigFiles files) {
         PersistedQueries queries = new PersistedQueries(
                 persisted.map(Persisted::only).orElse(false),
                 persisted.map(Persisted::automatic).orElse(false));

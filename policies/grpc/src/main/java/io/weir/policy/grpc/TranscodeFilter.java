@@ -7,7 +7,7 @@ import io.weir.config.json.JsonLimits;
 import io.weir.config.model.Route.Rewrite;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.StagingException;
@@ -54,7 +54,7 @@ public final class TranscodeFilter implements Filter {
     private final BoundedWork workers;
 
     /** @throws StagingException when the policy's descriptor set cannot be used */
-    public static TranscodeFilter of(GrpcPolicy.Transcode policy, DocumentFiles files, BoundedWork workers) {
+    public static TranscodeFilter of(GrpcPolicy.Transcode policy, ConfigFiles files, BoundedWork workers) {
         byte[] set = files.read(policy.descriptors(), MAX_DESCRIPTORS);
         try {
             return new TranscodeFilter(Transcoder.of(set, policy), workers);

@@ -5,7 +5,7 @@ import io.weir.config.parse.ConfigChecker;
 import io.weir.config.parse.PolicyKind;
 import io.weir.config.parse.PolicyKind.Rule;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.PolicyModule;
 import io.weir.policy.api.Stage;
 import io.weir.policy.validate.ValidationFilters.ContractFiles;
@@ -31,7 +31,7 @@ public final class ValidateModule implements PolicyModule {
     }
 
     @Override
-    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, DocumentFiles files) {
+    public ConfigChecker.Findings checkFiles(GatewayConfig configuration, ConfigFiles files) {
         return ContractFiles.of(configuration, files);
     }
 }

@@ -5,7 +5,7 @@ import io.weir.config.model.JsonSource;
 import io.weir.config.model.Policy;
 import io.weir.config.parse.ConfigChecker;
 import io.weir.policy.api.BoundedWork;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.support.ContractSource;
@@ -21,7 +21,7 @@ public final class ValidationFilters {
     private ValidationFilters() {}
 
     /** @throws io.weir.policy.api.StagingException when the policy's contract cannot be used */
-    public static Filter of(Validation policy, DocumentFiles files, BoundedWork workers) {
+    public static Filter of(Validation policy, ConfigFiles files, BoundedWork workers) {
         BodyCheckRunner checks = new BodyCheckRunner(workers, policy.bodyBytes());
         Optional<Validation.Contract> contract = policy.contract();
         if (contract.isEmpty()) {
@@ -69,7 +69,7 @@ public final class ValidationFilters {
         private ContractFiles() {}
 
         /** Requires a valid configuration. Blocks. */
-        public static ConfigChecker.Findings of(GatewayConfig document, DocumentFiles files) {
+        public static ConfigChecker.Findings of(GatewayConfig document, ConfigFiles files) {
             List<String> mistakes = new ArrayList<>();
             List<String> warnings = new ArrayList<>();
             for (Policy policy : document.policies()) {
@@ -83,7 +83,7 @@ public final class ValidationFilters {
         private static void look(
                 Validation policy,
                 Validation.Contract contract,
-                DocumentFiles files,
+                ConfigFiles files,
                 List<String> mistakes,
                 List<String> warnings) {
             JsonSource source = contract instanceof Validation.OpenApi openApi

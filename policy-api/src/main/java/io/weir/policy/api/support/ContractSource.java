@@ -6,7 +6,7 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.JsonSource;
 import io.weir.config.parse.ContractText;
-import io.weir.policy.api.DocumentFiles;
+import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.StagingException;
 import io.weir.protocol.http.value.Utf8;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ public record ContractSource(String label, ObjectNode tree) {
      *
      * @throws StagingException with the file and line of a read error
      */
-    public static ContractSource read(String policy, JsonSource source, DocumentFiles files) {
+    public static ContractSource read(String policy, JsonSource source, ConfigFiles files) {
         if (source instanceof JsonSource.InFile file) {
             byte[] bytes = files.read(file.reference(), MAX_BYTES);
             if (!Utf8.isValid(bytes)) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  *
  * @param folder the base for relative paths: the directory of the node's configuration file
  */
-public record DocumentFiles(Path folder) {
+public record ConfigFiles(Path folder) {
     private static final String SCHEME = "file:";
 
     /**
