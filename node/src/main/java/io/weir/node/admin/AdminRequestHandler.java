@@ -4,7 +4,7 @@ import io.weir.node.admin.AdminRequest.AdminCaller;
 import io.weir.node.admin.AdminRoutes.Resource;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;
-import io.weir.node.state.Freshness;
+import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.admin.ProblemReport;
 import io.weir.protocol.http.Problem;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class AdminRequestHandler {
 
     /** After an absence the node might accept a revoked token, so it synchronizes first. */
     private CompletionStage<Done> currentTokens() {
-        Freshness freshness = ports.revocations().freshness();
+        StalenessGuard freshness = ports.revocations().freshness();
         long now = System.nanoTime();
         if (!freshness.isStale(now)) {
             return CompletableFuture.completedFuture(Done.getInstance());
@@ -91,7 +91,7 @@ final class AdminRequestHandler {
             if (current) {
                 told.complete(Done.getInstance());
             } else {
-                told.completeExceptionally(new AdminException(ProblemReport.of(Freshness.OUT_OF_DATE)));
+                told.completeExceptionally(new AdminException(ProblemReport.of(StalenessGuard.OUT_OF_DATE)));
             }
         });
         return told;

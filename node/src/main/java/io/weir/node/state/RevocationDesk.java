@@ -35,8 +35,8 @@ public interface RevocationDesk {
     int count();
 
     /** Whether this node may have missed revocations of admin tokens. */
-    default Freshness freshness() {
-        return Freshness.ALWAYS_CURRENT;
+    default StalenessGuard freshness() {
+        return StalenessGuard.ALWAYS_CURRENT;
     }
 
     /** Whether this node has everything that a majority of the members has. */

@@ -47,8 +47,8 @@ public interface Revocations {
     long version();
 
     /** Whether revocations may be missing here. If so, no credential is accepted. */
-    default Freshness freshness() {
-        return Freshness.ALWAYS_CURRENT;
+    default StalenessGuard freshness() {
+        return StalenessGuard.ALWAYS_CURRENT;
     }
 
     /** Valid until the given value is revoked. */

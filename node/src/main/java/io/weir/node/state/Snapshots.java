@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /** The current snapshot: written by the control plane on activation, read once per exchange. Thread-safe. */
 public final class Snapshots {
     private final List<Consumer<Snapshot>> listeners = new CopyOnWriteArrayList<>();
-    private final Freshness freshness = new Freshness();
+    private final StalenessGuard freshness = new StalenessGuard();
     private volatile Snapshot current = Snapshot.EMPTY;
 
     public Snapshot current() {
@@ -15,7 +15,7 @@ public final class Snapshots {
     }
 
     /** Whether the current snapshot may be out of date. */
-    public Freshness freshness() {
+    public StalenessGuard freshness() {
         return freshness;
     }
 

@@ -3,7 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.state.Freshness;
+import io.weir.node.state.StalenessGuard;
 import io.weir.node.testkit.Hashes;
 import io.weir.node.testkit.NoLeaks;
 import io.weir.node.testkit.SwitchedRevocations;
@@ -56,12 +56,12 @@ final class OutOfDateOnTheWireTest {
         return TestGateway.start(change, DOCUMENT.replace("@BODY@", body));
     }
 
-    private static void expire(Freshness freshness) {
+    private static void expire(StalenessGuard freshness) {
         freshness.extend(System.nanoTime() - 1);
     }
 
     /** What comes when nobody tells the node anything. */
-    private static WireMessage inVain(Freshness freshness, Supplier<WireMessage> request) {
+    private static WireMessage inVain(StalenessGuard freshness, Supplier<WireMessage> request) {
         CompletableFuture<WireMessage> answer = CompletableFuture.supplyAsync(request);
         Await.until(() -> "it is answered", () -> {
             freshness.timeOut(System.nanoTime());

@@ -1,8 +1,8 @@
 package io.weir.node.testkit;
 
-import io.weir.node.state.Freshness;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Revocations.SessionRevoker;
+import io.weir.node.state.StalenessGuard;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SwitchedRevocations implements Revocations, SessionRevoker {
     private final Map<String, Long> revoked = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
-    private final Freshness freshness = new Freshness();
+    private final StalenessGuard freshness = new StalenessGuard();
 
     public void revoke(Kind kind, String value) {
         revoked.put(kind + " " + value, System.currentTimeMillis());
@@ -38,7 +38,7 @@ public final class SwitchedRevocations implements Revocations, SessionRevoker {
     }
 
     @Override
-    public Freshness freshness() {
+    public StalenessGuard freshness() {
         return freshness;
     }
 

@@ -20,7 +20,6 @@ import io.weir.node.state.Certificates;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.state.Freshness;
 import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.Observations.EndpointObservation;
 import io.weir.node.state.Recorder;
@@ -29,6 +28,7 @@ import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.StalenessGuard;
 import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TicketKeys;
 import io.weir.policy.api.Filter;
@@ -150,7 +150,7 @@ public final class TestGateway implements AutoCloseable {
     }
 
     /** Of its snapshot. */
-    public Freshness freshness() {
+    public StalenessGuard freshness() {
         return snapshots.freshness();
     }
 

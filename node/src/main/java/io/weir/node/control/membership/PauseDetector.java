@@ -1,6 +1,6 @@
 package io.weir.node.control.membership;
 
-import io.weir.node.state.Freshness;
+import io.weir.node.state.StalenessGuard;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,9 +24,9 @@ public final class PauseDetector {
     /** How long a request may be held. */
     private static final long MAX_HOLD_NANOS = Duration.ofMillis(4500).toNanos();
 
-    private final Freshness configuration;
-    private final Freshness credentials;
-    private final Freshness operators;
+    private final StalenessGuard configuration;
+    private final StalenessGuard credentials;
+    private final StalenessGuard operators;
     private final boolean rejectsWhenIsolated;
     private final Resync cluster;
     private boolean begun;
@@ -61,7 +61,11 @@ public final class PauseDetector {
      * @param refusesAlone whether to reject credentials while the node is isolated
      */
     public PauseDetector(
-            Freshness configuration, Freshness credentials, Freshness operators, boolean refusesAlone, Resync cluster) {
+            StalenessGuard configuration,
+            StalenessGuard credentials,
+            StalenessGuard operators,
+            boolean refusesAlone,
+            Resync cluster) {
         this.configuration = configuration;
         this.credentials = credentials;
         this.operators = operators;
@@ -122,7 +126,7 @@ public final class PauseDetector {
         entriesSynced = entriesSynced || alone || configurationSynced && cluster.areEntriesSynced();
     }
 
-    private static void apply(Freshness freshness, boolean known, long nowNanos) {
+    private static void apply(StalenessGuard freshness, boolean known, long nowNanos) {
         if (known) {
             freshness.extend(nowNanos + AWAY_NANOS);
         } else {

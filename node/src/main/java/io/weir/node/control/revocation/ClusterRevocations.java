@@ -1,11 +1,11 @@
 package io.weir.node.control.revocation;
 
 import io.weir.node.control.shared.SharedEntries;
-import io.weir.node.state.Freshness;
 import io.weir.node.state.RevocationDesk;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Revocations.Kind;
 import io.weir.node.state.Spread;
+import io.weir.node.state.StalenessGuard;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class ClusterRevocations implements RevocationDesk {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRevocations.class);
 
     private final RevocationIndex index = new RevocationIndex();
-    private final Freshness operators = new Freshness();
+    private final StalenessGuard operators = new StalenessGuard();
     private final SharedEntries entries;
 
     private ClusterRevocations(ActorSystem<?> system) {
@@ -111,7 +111,7 @@ public final class ClusterRevocations implements RevocationDesk {
     }
 
     @Override
-    public Freshness freshness() {
+    public StalenessGuard freshness() {
         return operators;
     }
 

@@ -1,8 +1,8 @@
 package io.weir.node.control.revocation;
 
-import io.weir.node.state.Freshness;
 import io.weir.node.state.RevocationDesk.Revocation;
 import io.weir.node.state.Revocations;
+import io.weir.node.state.StalenessGuard;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,7 +19,7 @@ final class RevocationIndex implements Revocations {
     private final Map<Kind, Map<String, Revocation>> byValue = new EnumMap<>(Kind.class);
     private final ConcurrentSkipListMap<String, Revocation> byId = new ConcurrentSkipListMap<>();
     private final AtomicLong version = new AtomicLong();
-    private final Freshness freshness = new Freshness();
+    private final StalenessGuard freshness = new StalenessGuard();
 
     RevocationIndex() {
         for (Kind kind : Kind.values()) {
@@ -44,7 +44,7 @@ final class RevocationIndex implements Revocations {
     }
 
     @Override
-    public Freshness freshness() {
+    public StalenessGuard freshness() {
         return freshness;
     }
 

@@ -2,7 +2,7 @@ package io.weir.node.dataplane.exchange;
 
 import io.weir.config.model.EnumNames;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
-import io.weir.node.state.Freshness;
+import io.weir.node.state.StalenessGuard;
 import io.weir.protocol.http.HeadFault;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,7 @@ final class DataPlaneProblems {
     static final Problem TOO_MANY_CONNECTIONS = Problem.of(503, "too-many-connections", "Too many connections");
     static final Problem NO_ENDPOINT = Problem.of(503, "no-endpoint", "No healthy upstream endpoint");
     static final Problem UNDECIDED = Problem.of(503, "undecided", "A policy did not finish in time");
-    static final Problem OUT_OF_DATE = Freshness.OUT_OF_DATE;
+    static final Problem OUT_OF_DATE = StalenessGuard.OUT_OF_DATE;
     static final Problem TOTAL_TIMEOUT = Problem.of(504, "timeout", "Request timeout");
 
     private static final Problem CONNECT_FAILED =

@@ -15,11 +15,11 @@ import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.dataplane.tcp.TcpAttempts.UpstreamProxyHeader;
 import io.weir.node.dataplane.tls.ClientHelloHandler.TlsAlert;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.state.Freshness;
 import io.weir.node.state.Recorder.ConnectionRefusal;
 import io.weir.node.state.Recorder.TcpMeter;
 import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.Snapshot.TcpPlan;
+import io.weir.node.state.StalenessGuard;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
 import java.io.IOException;
@@ -120,7 +120,7 @@ public final class TcpConnection implements OpenConnection {
 
     /** After a pause the node must resynchronize before routing. */
     private void start() {
-        Freshness freshness = loop.snapshots().freshness();
+        StalenessGuard freshness = loop.snapshots().freshness();
         long now = System.nanoTime();
         if (!freshness.isStale(now)) {
             choose();

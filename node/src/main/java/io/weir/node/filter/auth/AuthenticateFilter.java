@@ -9,8 +9,8 @@ import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.CredentialStripper;
 import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.filter.auth.IdentityHeaders.IdentityHeaderTemplates;
-import io.weir.node.state.Freshness;
 import io.weir.node.state.Revocations;
+import io.weir.node.state.StalenessGuard;
 import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
@@ -49,7 +49,7 @@ public final class AuthenticateFilter implements Filter {
     private final CredentialRequirement need;
     private final IdentityHeaderTemplates forwarded;
     private final Revocations revocations;
-    private final Freshness freshness;
+    private final StalenessGuard freshness;
     private final FailedLoginLimiter guesses;
     private final String wanted;
 
@@ -128,7 +128,7 @@ public final class AuthenticateFilter implements Filter {
     }
 
     private static Outcome denyOutOfDate(FilterContext exchange) {
-        exchange.deny(Freshness.OUT_OF_DATE);
+        exchange.deny(StalenessGuard.OUT_OF_DATE);
         return Outcome.ANSWERED;
     }
 

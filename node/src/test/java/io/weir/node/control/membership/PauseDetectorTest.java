@@ -2,7 +2,7 @@ package io.weir.node.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Freshness;
+import io.weir.node.state.StalenessGuard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,9 +10,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class PauseDetectorTest {
-    private final Freshness configuration = new Freshness();
-    private final Freshness credentials = new Freshness();
-    private final Freshness operators = new Freshness();
+    private final StalenessGuard configuration = new StalenessGuard();
+    private final StalenessGuard credentials = new StalenessGuard();
+    private final StalenessGuard operators = new StalenessGuard();
     private final List<String> goneOn = new ArrayList<>();
     private long nowMillis = 5_000;
     private int absences;
@@ -66,7 +66,7 @@ final class PauseDetectorTest {
         }
     }
 
-    private boolean isStale(Freshness freshness) {
+    private boolean isStale(StalenessGuard freshness) {
         return freshness.isStale(now());
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
  * plane keeps extending a deadline, so the first request after a pause finds it expired before any other thread
  * notices. Thread-safe and lock-free.
  */
-public final class Freshness {
+public final class StalenessGuard {
     private static final long CENTURY = 100L * 365 * 24 * 3600 * 1_000_000_000L;
 
     /** Returned when the node cannot catch up in time. */
@@ -18,7 +18,7 @@ public final class Freshness {
             Problem.of(503, "node-out-of-date", "This node has not caught up with the cluster; try another node");
 
     /** For state that no other node can change. */
-    public static final Freshness ALWAYS_CURRENT = new Freshness();
+    public static final StalenessGuard ALWAYS_CURRENT = new StalenessGuard();
 
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private volatile long until = System.nanoTime() + CENTURY;
