@@ -8,7 +8,7 @@ import io.weir.node.dataplane.body.BodyReader;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestTranslation;
-import io.weir.policy.api.support.HeapRoom;
+import io.weir.policy.api.support.HeapBudget;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.HeaderTable;
 import io.weir.protocol.http.Problem;
@@ -373,7 +373,7 @@ final class BufferedRequestBody implements RequestBody {
             if (reader.data() > mostBytes || padded) {
                 return Progress.TOO_LARGE;
             }
-            if (!HeapRoom.COLLECTED_BODIES.tryReserve((long) COPIES * length)) {
+            if (!HeapBudget.COLLECTED_BODIES.tryReserve((long) COPIES * length)) {
                 return Progress.NO_ROOM;
             }
             taken += (long) COPIES * length;
@@ -383,7 +383,7 @@ final class BufferedRequestBody implements RequestBody {
 
         /** Accounts for a replacement body of this size. The collected one is also retained. */
         void replaced(long bytes) {
-            HeapRoom.COLLECTED_BODIES.add(bytes);
+            HeapBudget.COLLECTED_BODIES.add(bytes);
             taken += bytes;
         }
 
@@ -408,7 +408,7 @@ final class BufferedRequestBody implements RequestBody {
         void clear() {
             then = null;
             body = null;
-            HeapRoom.COLLECTED_BODIES.release(taken);
+            HeapBudget.COLLECTED_BODIES.release(taken);
             taken = 0;
             if (wire != null) {
                 wire.release();

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
-import io.weir.policy.api.support.HeapRoom;
+import io.weir.policy.api.support.HeapBudget;
 import io.weir.policy.cache.CacheStores.Authorities;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
@@ -459,7 +459,7 @@ final class CacheStore {
 
     /** Reserves memory for an arriving body; false if there is not enough. */
     boolean reserve(long bytes) {
-        if (inFlight.addAndGet(bytes) <= policy.memoryBytes() && HeapRoom.ARRIVING_ANSWERS.tryReserve(bytes)) {
+        if (inFlight.addAndGet(bytes) <= policy.memoryBytes() && HeapBudget.ARRIVING_ANSWERS.tryReserve(bytes)) {
             return true;
         }
         inFlight.addAndGet(-bytes);
@@ -467,7 +467,7 @@ final class CacheStore {
     }
 
     void release(long bytes) {
-        HeapRoom.ARRIVING_ANSWERS.release(bytes);
+        HeapBudget.ARRIVING_ANSWERS.release(bytes);
         inFlight.addAndGet(-bytes);
     }
 

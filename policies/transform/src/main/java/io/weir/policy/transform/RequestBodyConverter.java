@@ -4,7 +4,7 @@ import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.RequestTranslation;
-import io.weir.policy.api.support.HeapRoom;
+import io.weir.policy.api.support.HeapBudget;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Problem;
@@ -74,7 +74,7 @@ final class RequestBodyConverter {
     }
 
     private static Conclusion converted(FilterContext exchange, Conversion conversion, byte[] body, Rejecter refusal) {
-        if (!HeapRoom.COLLECTED_BODIES.hasRoom()) {
+        if (!HeapBudget.COLLECTED_BODIES.hasRoom()) {
             return () -> refusal.refuse(exchange, TransformProblems.OVERLOADED);
         }
         try {

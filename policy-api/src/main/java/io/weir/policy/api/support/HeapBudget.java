@@ -3,19 +3,19 @@ package io.weir.policy.api.support;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A heap budget for data whose volume clients and backends control, so that they cannot exhaust the heap. Thread-safe. */
-public final class HeapRoom {
+public final class HeapBudget {
     /** For responses being received into the caches. */
-    public static final HeapRoom ARRIVING_ANSWERS = new HeapRoom();
+    public static final HeapBudget ARRIVING_ANSWERS = new HeapBudget();
 
     /** For request bodies buffered for filters. */
-    public static final HeapRoom COLLECTED_BODIES = new HeapRoom();
+    public static final HeapBudget COLLECTED_BODIES = new HeapBudget();
 
     private static final int PART = 4;
 
     private final long most = Runtime.getRuntime().maxMemory() / PART;
     private final AtomicLong taken = new AtomicLong();
 
-    private HeapRoom() {}
+    private HeapBudget() {}
 
     /** Reserves the bytes; returns false if they do not fit. */
     public boolean tryReserve(long bytes) {
