@@ -7,7 +7,7 @@ import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.LiveAnswer;
+import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.testkit.Await;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ final class LetGoTest {
             """;
 
     /** As a cache gives one that may have megabytes. */
-    private static final class Body implements LiveAnswer.Body {
+    private static final class Body implements StreamingResponse.Body {
         private final ByteBuffer all = ByteBuffer.wrap("hello".getBytes(StandardCharsets.US_ASCII));
 
         @Override
@@ -78,7 +78,7 @@ final class LetGoTest {
     private static Filter.Outcome give(FilterContext exchange, List<WeakReference<Body>> given) {
         Body body = new Body();
         given.add(new WeakReference<>(body));
-        exchange.response().serve(new LiveAnswer(HEAD, body));
+        exchange.response().serve(new StreamingResponse(HEAD, body));
         return Filter.Outcome.ANSWERED;
     }
 }

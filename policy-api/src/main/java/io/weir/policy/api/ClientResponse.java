@@ -21,7 +21,7 @@ public interface ClientResponse {
     void serve(ServedAnswer response);
 
     /** The same with a response that may still be arriving. */
-    void serve(LiveAnswer response);
+    void serve(StreamingResponse response);
 
     /** Sends 102 Processing while the filter waits. */
     void sendProcessing();

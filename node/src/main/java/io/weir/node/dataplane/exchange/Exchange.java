@@ -25,12 +25,12 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
-import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.HeaderTable;
@@ -397,7 +397,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     /** Sends the response passed to {@code serve}. */
     void replyServed() {
         ServedAnswer answer = response.served;
-        LiveAnswer arriving = response.live;
+        StreamingResponse arriving = response.live;
         enter(Phase.RESPOND);
         if (arriving != null) {
             serving.start(arriving);

@@ -3,9 +3,9 @@ package io.weir.node.dataplane.exchange;
 import io.weir.node.filter.coding.DecompressedResponse;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.ClientResponse;
-import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.StreamingResponse;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ final class ResponseChanges implements ClientResponse {
     ServedAnswer served;
 
     @Nullable
-    LiveAnswer live;
+    StreamingResponse live;
 
     @Nullable
     String sessionCookie;
@@ -95,7 +95,7 @@ final class ResponseChanges implements ClientResponse {
     }
 
     @Override
-    public void serve(LiveAnswer answer) {
+    public void serve(StreamingResponse answer) {
         live = answer;
     }
 

@@ -5,9 +5,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.api.StreamingResponse;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.ParsedResponse;
 import java.nio.ByteBuffer;
@@ -24,7 +24,7 @@ final class StoredResponseSender {
     private final Exchange exchange;
     private final ParsedResponse head = new ParsedResponse();
     private StoredBody body = StoredBody.NONE;
-    private LiveAnswer.@Nullable Body arriving;
+    private StreamingResponse.@Nullable Body arriving;
     private long position;
     private long end;
     private long round;
@@ -44,7 +44,7 @@ final class StoredResponseSender {
         StoredBody known = body;
         body = StoredBody.NONE;
         known.release();
-        LiveAnswer.Body left = arriving;
+        StreamingResponse.Body left = arriving;
         arriving = null;
         if (left != null) {
             left.leave();
@@ -58,7 +58,7 @@ final class StoredResponseSender {
         start(answer.head(), answer.start(), answer.length());
     }
 
-    void start(LiveAnswer answer) {
+    void start(StreamingResponse answer) {
         arriving = answer.body();
         answer.body().enter();
         start(answer.head(), 0, answer.body().length());
@@ -85,7 +85,7 @@ final class StoredResponseSender {
 
     /** The next available contiguous bytes; may be empty. */
     private ByteBuf next() {
-        LiveAnswer.Body source = arriving;
+        StreamingResponse.Body source = arriving;
         int most = (int) Math.min(PIECE, end - position);
         if (most == 0) {
             return Unpooled.EMPTY_BUFFER;
@@ -135,7 +135,7 @@ final class StoredResponseSender {
     }
 
     private void awaitMore() {
-        LiveAnswer.Body source = arriving;
+        StreamingResponse.Body source = arriving;
         if (source == null) {
             throw new IllegalStateException("the body is already complete");
         }

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.LiveAnswer;
+import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
@@ -44,20 +44,20 @@ record ArrivingResponse(
         return variant.equals(Variants.values(vary, head));
     }
 
-    LiveAnswer forClient() {
-        return new LiveAnswer(entry.headBytes(), lasting);
+    StreamingResponse forClient() {
+        return new StreamingResponse(entry.headBytes(), lasting);
     }
 
     /** Not resumable: the peer resumes the body itself if its clients need it. */
-    LiveAnswer forPeer() {
-        return new LiveAnswer(entry.headBytes(), body);
+    StreamingResponse forPeer() {
+        return new StreamingResponse(entry.headBytes(), body);
     }
 
     /**
      * A growing body read by this node's clients. If its source fails, all readers continue from the one that {@link
      * ResumeFetch} finds. Thread-safe.
      */
-    private static final class ResumableBody implements LiveAnswer.Body {
+    private static final class ResumableBody implements StreamingResponse.Body {
         /** Gives up after repeated interruptions. */
         private static final int MAX_SOURCES = 4;
 

@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
-import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.StoredBody;
+import io.weir.policy.api.StreamingResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
  * A partly received body with one writer and any number of independent readers. A slow reader blocks no other and
  * retains no more than a cache entry would. Thread-safe.
  */
-final class GrowingBody implements LiveAnswer.Body {
+final class GrowingBody implements StreamingResponse.Body {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final long length;

@@ -9,11 +9,11 @@ import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.protocol.http.HeaderName;
@@ -208,7 +208,7 @@ final class PeerSimulationTest {
         private final Consumer<Sim> answered;
         private @Nullable ResponseObserver watch;
         private @Nullable ServedAnswer served;
-        private @Nullable LiveAnswer live;
+        private @Nullable StreamingResponse live;
         private @Nullable Problem denied;
         private boolean empty;
         private Runnable sign = () -> {};
@@ -293,7 +293,7 @@ final class PeerSimulationTest {
         }
 
         private byte[] responseHead() {
-            LiveAnswer arriving = live;
+            StreamingResponse arriving = live;
             ServedAnswer whole = served;
             byte[] own = arriving != null
                     ? arriving.head()
@@ -314,7 +314,7 @@ final class PeerSimulationTest {
         }
 
         private void sendBody(Node asker, PeerReplyListener answer, long position) {
-            LiveAnswer arriving = live;
+            StreamingResponse arriving = live;
             ServedAnswer whole = served;
             if (arriving == null) {
                 byte[] body = whole == null ? new byte[0] : copy(whole);
@@ -412,7 +412,7 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void serve(LiveAnswer answer) {
+        public void serve(StreamingResponse answer) {
             live = answer;
         }
 
@@ -557,7 +557,7 @@ final class PeerSimulationTest {
     }
 
     private void read(Sim done, int floor, StringBuilder text) {
-        LiveAnswer arriving = done.live;
+        StreamingResponse arriving = done.live;
         if (arriving == null) {
             ServedAnswer whole = done.served;
             assertTrue(done.denied == null && !done.empty, "no answer");
@@ -568,7 +568,7 @@ final class PeerSimulationTest {
             if (done.node.dead) {
                 return;
             }
-            LiveAnswer.Body body = arriving.body();
+            StreamingResponse.Body body = arriving.body();
             text.append(new String(copy(body.from(text.length(), 5)), US_ASCII));
             if (text.length() == body.length()) {
                 judge(done.node, text.toString(), floor);

@@ -7,7 +7,6 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.LiveAnswer;
 import io.weir.policy.api.PeerBook;
 import io.weir.policy.api.PeerBook.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
@@ -16,6 +15,7 @@ import io.weir.policy.api.RequestTranslation;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
 import io.weir.protocol.http.HeaderName;
@@ -243,7 +243,7 @@ public interface StubContext
     }
 
     @Override
-    default void serve(LiveAnswer response) {
+    default void serve(StreamingResponse response) {
         throw new UnsupportedOperationException();
     }
 

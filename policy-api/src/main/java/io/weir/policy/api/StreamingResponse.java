@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
  *
  * @param head from the status line to the empty line, with {@code Content-Length}; shared
  */
-public record LiveAnswer(byte[] head, Body body) {
+public record StreamingResponse(byte[] head, Body body) {
     /** Thread-safe. */
     public interface Body {
         /** The final length in bytes. */
