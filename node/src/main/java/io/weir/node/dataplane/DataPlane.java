@@ -19,9 +19,9 @@ import io.weir.node.dataplane.tls.TlsResources;
 import io.weir.node.dataplane.upstream.HealthProbe;
 import io.weir.node.dataplane.upstream.UpstreamPools;
 import io.weir.node.filter.EndpointPicker.EndpointPickers;
+import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Observations;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Recorder;
 import io.weir.node.state.Snapshots;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Wires a node's data plane: one event loop per core, each with its own sockets, exchanges and connections. Loops share
  * only the snapshot. Thread-safe.
  */
-public final class DataPlane implements Observations, Probes {
+public final class DataPlane implements EndpointObservations, Probes {
     private static final long POLL_MILLIS = 5;
     private static final long CLOSING_NANOS = 500_000_000L;
 

@@ -1,8 +1,8 @@
 package io.weir.node.dataplane;
 
 import io.weir.node.dataplane.exchange.LoopExchanges;
+import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Observations.EndpointObservation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.weir.node.filter;
 
 import io.weir.node.state.CookieSigner;
 import io.weir.node.state.CoreContext;
+import io.weir.node.state.EndpointObservations.LoopLoad;
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.Observations.LoopLoad;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.policy.api.FilterContext;
 import org.jspecify.annotations.Nullable;

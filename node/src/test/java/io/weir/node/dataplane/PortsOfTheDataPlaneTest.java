@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
 import io.weir.config.model.Upstream.Health;
+import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Observations.EndpointObservation;
 import io.weir.node.state.Probes;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;

@@ -3,9 +3,9 @@ package io.weir.node.control.health;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.decide.health.HealthView;
+import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HealthDesk;
-import io.weir.node.state.Observations;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Spread;
@@ -56,7 +56,7 @@ public final class ClusterHealth implements HealthDesk {
             String nodeName,
             Snapshots snapshots,
             Probes probes,
-            Observations observations,
+            EndpointObservations observations,
             Consumer<EndpointStatus> returning) {
         HealthResults board = new HealthResults();
         HealthPorts ports = new HealthPorts(nodeName, probes, observations, returning);
@@ -156,5 +156,6 @@ public final class ClusterHealth implements HealthDesk {
      *
      * @param returning called before an endpoint that had lost its clients receives traffic again
      */
-    record HealthPorts(String nodeName, Probes probes, Observations observations, Consumer<EndpointStatus> returning) {}
+    record HealthPorts(
+            String nodeName, Probes probes, EndpointObservations observations, Consumer<EndpointStatus> returning) {}
 }

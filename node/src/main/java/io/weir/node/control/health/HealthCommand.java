@@ -1,7 +1,7 @@
 package io.weir.node.control.health;
 
+import io.weir.node.state.EndpointObservations.EndpointObservation;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Observations.EndpointObservation;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshot;
 import io.weir.protocol.cluster.HealthMessage;

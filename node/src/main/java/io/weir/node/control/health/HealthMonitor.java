@@ -5,9 +5,9 @@ import io.weir.node.control.health.ClusterHealth.HealthPorts;
 import io.weir.node.decide.health.DrainMode;
 import io.weir.node.decide.health.HealthStatus;
 import io.weir.node.decide.health.HealthView;
+import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Observations;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.UpstreamPlan;
@@ -190,7 +190,7 @@ final class HealthMonitor extends AbstractBehavior<HealthCommand> {
         }
     }
 
-    private void observed(List<Observations.EndpointObservation> seen) {
+    private void observed(List<EndpointObservations.EndpointObservation> seen) {
         seen.forEach(observation -> {
             EndpointStatus status = observation.endpoint();
             WatchedEndpoint endpoint = watched.get(HealthView.key(status.upstream(), status.endpoint()));

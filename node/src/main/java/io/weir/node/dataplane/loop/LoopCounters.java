@@ -1,9 +1,9 @@
 package io.weir.node.dataplane.loop;
 
+import io.weir.node.state.EndpointObservations.EndpointObservation;
+import io.weir.node.state.EndpointObservations.LoopLoad;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Observations.EndpointObservation;
-import io.weir.node.state.Observations.LoopLoad;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;

@@ -13,10 +13,10 @@ import io.weir.config.model.Upstream.UpstreamLimits;
 import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.decide.health.DrainMode;
+import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
-import io.weir.node.state.Observations;
 import io.weir.node.state.Probes;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
@@ -177,7 +177,7 @@ class ClusterHealthTest {
             Snapshots snapshots = new Snapshots();
             Probes probes = (endpoint, settings, then) ->
                     then.accept(new Probes.Result(!down.contains(endpoint.id()), "connection refused"));
-            Observations observations = new Observations() {
+            EndpointObservations observations = new EndpointObservations() {
                 @Override
                 public void collect(Consumer<List<EndpointObservation>> sink) {
                     sink.accept(List.of());

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Passive health observations, which the control plane collects from the loops periodically. */
-public interface Observations {
+public interface EndpointObservations {
     /** Calls {@code sink} once, on any thread, with the observations since the last call. */
     void collect(Consumer<List<EndpointObservation>> sink);
 
