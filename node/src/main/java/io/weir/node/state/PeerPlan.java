@@ -9,7 +9,7 @@ import io.weir.config.model.Upstream.UpstreamProtocol;
 import io.weir.config.model.Upstream.UpstreamTimeouts;
 import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
-import io.weir.policy.api.PeerBook;
+import io.weir.policy.api.PeerDirectory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param token the token to present
  */
 public record PeerPlan(String member, UpstreamPlan upstream, EndpointPlan endpoint, String token)
-        implements PeerBook.CachePeer {
+        implements PeerDirectory.CachePeer {
     private static final String NAME = "weir-peers";
 
     /** Short, because peers are nearby and a slow one can be skipped. */

@@ -2,7 +2,7 @@ package io.weir.node.testkit;
 
 import io.weir.node.dataplane.tls.PeerTls;
 import io.weir.node.state.PeerPlan;
-import io.weir.policy.api.PeerBook;
+import io.weir.policy.api.PeerDirectory;
 import io.weir.policy.cache.CacheStores;
 import io.weir.policy.cache.PeerCacheServer;
 import io.weir.protocol.hash.Rendezvous;
@@ -25,7 +25,7 @@ public final class CacheCircle implements AutoCloseable {
     private volatile List<String> members = List.of();
 
     /** One of them. */
-    public final class Node implements PeerBook, AutoCloseable {
+    public final class Node implements PeerDirectory, AutoCloseable {
         private final String name;
         private final String token;
         private final CacheStores caches;

@@ -20,7 +20,7 @@ public interface Caches {
     }
 
     /** Uses the caches of other nodes from now on. */
-    default void share(PeerBook peers) {}
+    default void share(PeerDirectory peers) {}
 
     /** Before connections are drained: from now on other nodes decide which node fetches the keys that this one owns. */
     default void leave() {}

@@ -1,7 +1,7 @@
 package io.weir.policy.api;
 
 import io.weir.config.model.Route.Rewrite;
-import io.weir.policy.api.PeerBook.PeerReplyListener;
+import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.protocol.http.Problem;
 import io.weir.protocol.http.RequestHead;
 import java.time.Duration;
@@ -118,7 +118,7 @@ public interface FilterContext {
          * @param request the whole head of a GET
          * @param timeout until the response head, or the next interim response
          */
-        void askPeer(PeerBook.CachePeer peer, byte[] request, Duration timeout, PeerReplyListener callback);
+        void askPeer(PeerDirectory.CachePeer peer, byte[] request, Duration timeout, PeerReplyListener callback);
 
         void schedule(Duration delay, Runnable task);
     }

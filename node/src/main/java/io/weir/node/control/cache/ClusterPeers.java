@@ -5,7 +5,7 @@ import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.PeerPlan;
 import io.weir.policy.api.Caches;
-import io.weir.policy.api.PeerBook;
+import io.weir.policy.api.PeerDirectory;
 import io.weir.protocol.cluster.PeerMessage;
 import io.weir.protocol.cluster.PeerMessage.Changed;
 import io.weir.protocol.cluster.PeerMessage.There;
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * Discovers peer caches. Each member replies to a query with its port and access token. Also broadcasts invalidations
  * caused by unsafe methods. Thread-safe.
  */
-public final class ClusterPeers implements PeerBook {
+public final class ClusterPeers implements PeerDirectory {
     private static final Duration DISCOVERY_INTERVAL = Duration.ofMillis(300);
     private static final Duration ASK_BOUND = Duration.ofSeconds(2);
     private static final String WIRE = "weir-peers-wire";

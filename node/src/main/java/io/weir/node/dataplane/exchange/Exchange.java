@@ -25,8 +25,8 @@ import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
 import io.weir.policy.api.Identity.CredentialLifetime;
-import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.PeerReplyListener;
+import io.weir.policy.api.PeerDirectory;
+import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedAnswer;
@@ -665,7 +665,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     @Override
-    public void askPeer(PeerBook.CachePeer peer, byte[] question, Duration patience, PeerReplyListener answer) {
+    public void askPeer(PeerDirectory.CachePeer peer, byte[] question, Duration patience, PeerReplyListener answer) {
         PeerCacheCall call = new PeerCacheCall(traffic, (PeerPlan) peer, question, patience.toNanos(), answer);
         loop.events().execute(call::begin);
     }

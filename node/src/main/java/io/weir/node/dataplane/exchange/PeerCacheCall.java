@@ -8,7 +8,7 @@ import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamPools.ConnectionRequester;
 import io.weir.node.dataplane.upstream.UpstreamStream;
 import io.weir.node.state.PeerPlan;
-import io.weir.policy.api.PeerBook.PeerReplyListener;
+import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.protocol.http.ParsedResponse;
 import org.jspecify.annotations.Nullable;
 

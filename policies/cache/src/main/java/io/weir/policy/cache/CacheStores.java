@@ -6,8 +6,8 @@ import io.weir.config.model.Policy;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.Filter;
-import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.api.PeerDirectory;
+import io.weir.policy.api.PeerDirectory.CachePeer;
 import io.weir.policy.cache.PurgeLog.PurgeTarget;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -177,7 +177,7 @@ public final class CacheStores implements Caches {
     }
 
     @Override
-    public void share(PeerBook peers) {
+    public void share(PeerDirectory peers) {
         peering.use(peers);
     }
 
@@ -287,7 +287,7 @@ public final class CacheStores implements Caches {
 
         private final LongSupplier clock;
         private final ConcurrentMap<String, Long> backoffUntil = new ConcurrentHashMap<>();
-        private volatile PeerBook book = PeerBook.NONE;
+        private volatile PeerDirectory book = PeerDirectory.NONE;
 
         /** @param clock monotonic, in nanoseconds */
         CachePeers(LongSupplier clock) {
@@ -299,11 +299,11 @@ public final class CacheStores implements Caches {
             return clock;
         }
 
-        void use(PeerBook newBook) {
+        void use(PeerDirectory newBook) {
             book = newBook;
         }
 
-        PeerBook.Group circle() {
+        PeerDirectory.Group circle() {
             return book.group();
         }
 

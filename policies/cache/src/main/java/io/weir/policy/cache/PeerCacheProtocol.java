@@ -1,6 +1,6 @@
 package io.weir.policy.cache;
 
-import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.api.PeerDirectory.CachePeer;
 import io.weir.policy.cache.decide.CacheControl;
 import io.weir.protocol.hash.Sha256;
 import io.weir.protocol.http.HeaderName;

@@ -2,7 +2,7 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.api.PeerDirectory.CachePeer;
 import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.policy.cache.decide.CacheReuse;
 import io.weir.protocol.http.Method;

@@ -2,8 +2,8 @@ package io.weir.policy.cache;
 
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.CachePeer;
+import io.weir.policy.api.PeerDirectory;
+import io.weir.policy.api.PeerDirectory.CachePeer;
 import io.weir.policy.cache.PeerCacheProtocol.PeerCacheRequest;
 import io.weir.protocol.hash.Rendezvous;
 import io.weir.protocol.http.RequestHead;
@@ -24,7 +24,7 @@ final class PeerFetch implements PeerTransfer.TransferListener {
     private final @Nullable CachedResponse stale;
     private final PeerFetchCallback then;
     private final RequestHead selecting;
-    private final PeerBook.Group circle;
+    private final PeerDirectory.Group circle;
     private final List<String> ranking;
     private int next;
     private String member = "";
@@ -48,7 +48,7 @@ final class PeerFetch implements PeerTransfer.TransferListener {
             CacheRequest asked,
             PendingFetch flight,
             @Nullable CachedResponse stale,
-            PeerBook.Group circle,
+            PeerDirectory.Group circle,
             PeerFetchCallback then) {
         this.store = store;
         this.exchange = exchange;
@@ -69,7 +69,7 @@ final class PeerFetch implements PeerTransfer.TransferListener {
             PendingFetch flight,
             @Nullable CachedResponse stale,
             PeerFetchCallback then) {
-        PeerBook.Group circle = store.peering().circle();
+        PeerDirectory.Group circle = store.peering().circle();
         RequestHead head = exchange.head();
         if (!isShared(store, asked, circle) || PeerCacheProtocol.isTooLarge(head)) {
             return false;
@@ -79,14 +79,14 @@ final class PeerFetch implements PeerTransfer.TransferListener {
 
     /** Whether a peer should be queried first. */
     static boolean shouldQueryPeer(CacheStore store, CacheRequest asked) {
-        PeerBook.Group circle = store.peering().circle();
+        PeerDirectory.Group circle = store.peering().circle();
         return isShared(store, asked, circle)
                 && !Rendezvous.cacheRanking(asked.coalescingKey(), circle.members())
                         .get(0)
                         .equals(circle.self());
     }
 
-    private static boolean isShared(CacheStore store, CacheRequest asked, PeerBook.Group circle) {
+    private static boolean isShared(CacheStore store, CacheRequest asked, PeerDirectory.Group circle) {
         return store.policy().cluster() && circle.members().size() > 1 && !store.wasInvalidated(asked.primary());
     }
 

@@ -1,8 +1,8 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.PeerBook.CachePeer;
-import io.weir.policy.api.PeerBook.PeerReplyListener;
+import io.weir.policy.api.PeerDirectory.CachePeer;
+import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.CacheStores.CachePeers;
 import io.weir.policy.cache.GrowingBody.BodyAccumulator;

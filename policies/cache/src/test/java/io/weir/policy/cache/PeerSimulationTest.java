@@ -9,8 +9,8 @@ import io.weir.policy.api.Caches.Purge;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.PeerReplyListener;
+import io.weir.policy.api.PeerDirectory;
+import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.ServedAnswer;
 import io.weir.policy.api.StreamingResponse;
@@ -77,7 +77,7 @@ final class PeerSimulationTest {
             long maxResponseNanos)
             implements FilterContext.RouteInfo {}
 
-    private record SimPeer(String member, String token) implements PeerBook.CachePeer {}
+    private record SimPeer(String member, String token) implements PeerDirectory.CachePeer {}
 
     /** What is to be done, in any order; time passes when nothing is. */
     private static final class Schedule {
@@ -167,7 +167,7 @@ final class PeerSimulationTest {
     }
 
     /** One life of a node. */
-    private final class Node implements PeerBook {
+    private final class Node implements PeerDirectory {
         private final String name;
         private final Lane loop = new Lane(schedule);
         private final CacheStores caches = new CacheStores(() -> schedule.now);
@@ -256,7 +256,7 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void askPeer(PeerBook.CachePeer peer, byte[] request, Duration patience, PeerReplyListener answer) {
+        public void askPeer(PeerDirectory.CachePeer peer, byte[] request, Duration patience, PeerReplyListener answer) {
             Node other = nodes.get(peer.member());
             Call call = new Call(node, other, answer);
             calls.add(call);

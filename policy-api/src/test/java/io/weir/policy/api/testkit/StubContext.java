@@ -7,8 +7,8 @@ import io.weir.policy.api.DenialReason;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
 import io.weir.policy.api.Identity;
-import io.weir.policy.api.PeerBook;
-import io.weir.policy.api.PeerBook.PeerReplyListener;
+import io.weir.policy.api.PeerDirectory;
+import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.RequestTranslation;
@@ -112,7 +112,7 @@ public interface StubContext
     }
 
     @Override
-    default void askPeer(PeerBook.CachePeer peer, byte[] request, Duration timeout, PeerReplyListener callback) {
+    default void askPeer(PeerDirectory.CachePeer peer, byte[] request, Duration timeout, PeerReplyListener callback) {
         throw new UnsupportedOperationException();
     }
 

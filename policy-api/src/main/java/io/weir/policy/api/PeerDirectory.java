@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The currently known peer caches. Thread-safe, never blocks. */
-public interface PeerBook {
+public interface PeerDirectory {
     /** For a node without peers. */
-    PeerBook NONE = new PeerBook() {
+    PeerDirectory NONE = new PeerDirectory() {
         @Override
         public Group group() {
             return Group.ALONE;
