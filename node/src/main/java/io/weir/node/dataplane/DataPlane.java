@@ -23,8 +23,8 @@ import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.Probes;
-import io.weir.node.state.Recorder;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.TrafficRecorder;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -61,7 +61,7 @@ public final class DataPlane implements EndpointObservations, Probes {
             Settings settings,
             Snapshots snapshots,
             EndpointPickers pickers,
-            Recorder.Factory recorders,
+            TrafficRecorder.Factory recorders,
             TlsResources tls) {
         this.tls = tls;
         IoTransport.Loops loops = IoTransport.start(
@@ -107,7 +107,7 @@ public final class DataPlane implements EndpointObservations, Probes {
             Settings settings,
             Snapshots snapshots,
             EndpointPickers pickers,
-            Recorder.Factory recorders,
+            TrafficRecorder.Factory recorders,
             TlsResources tls) {
         return new DataPlane(settings, snapshots, pickers, recorders, tls);
     }

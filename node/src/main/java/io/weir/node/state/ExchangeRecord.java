@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The facts about an exchange that the access log and metrics use. The exchange fills it in and reuses it, so a recorder reads it
- * only during {@link Recorder#exchangeEnded}. Times are {@link System#nanoTime}, or 0 for a step that was not reached.
+ * only during {@link TrafficRecorder#exchangeEnded}. Times are {@link System#nanoTime}, or 0 for a step that was not reached.
  */
 public class ExchangeRecord implements FilterContext.Log {
     /** Null if the head could not be read. */

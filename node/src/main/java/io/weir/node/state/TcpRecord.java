@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A finished TCP connection. Times are {@link System#nanoTime} values, or 0 for steps not reached. Valid only during
- * {@link Recorder#tcpEnded}.
+ * {@link TrafficRecorder#tcpEnded}.
  */
 public interface TcpRecord {
     String listener();

@@ -2,13 +2,13 @@ package io.weir.node.telemetry;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TcpMeter;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
+import io.weir.node.state.TrafficRecorder;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.TcpMeter;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.telemetry.Tally.Series;
 import io.weir.policy.api.ConsumerPlan;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * plan is unchanged (ids are reassigned per revision), or the endpoint slot (never reused). Others are looked up by
  * name once.
  */
-final class LoopRecorder implements Recorder {
+final class LoopRecorder implements TrafficRecorder {
     private static final String NONE = "(none)";
 
     /** The shared label for consumers named only by a token or certificate. */

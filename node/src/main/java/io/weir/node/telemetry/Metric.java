@@ -10,9 +10,9 @@ import static io.weir.node.telemetry.Measure.sum;
 import static io.weir.node.telemetry.Measure.upstreamDurations;
 import static io.weir.node.telemetry.Measure.upstreamStatuses;
 
-import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.telemetry.Tally.Series;
 import kamon.metric.MeasurementUnit;
 import org.jspecify.annotations.Nullable;

@@ -9,8 +9,8 @@ import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.ProviderCounters;
-import io.weir.node.state.Recorder;
 import io.weir.node.state.TrafficDesk.VersionCallers;
+import io.weir.node.state.TrafficRecorder;
 import io.weir.node.telemetry.Instruments.GaugeSet;
 import io.weir.node.telemetry.Instruments.Source;
 import io.weir.policy.api.Caches;
@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's metrics and access log. Loops count in their own arrays, which each scrape sums, so nothing runs between
- * scrapes. Thread-safe, except as noted in {@link Recorder}.
+ * scrapes. Thread-safe, except as noted in {@link TrafficRecorder}.
  */
-public final class Telemetry implements Recorder.Factory, AutoCloseable {
+public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     /** The cardinality limit for routes and endpoints. */
     private static final int MAX_NAMES = 2_000;
 
@@ -64,7 +64,7 @@ public final class Telemetry implements Recorder.Factory, AutoCloseable {
     }
 
     @Override
-    public Recorder forLoop(int loop) {
+    public TrafficRecorder forLoop(int loop) {
         return new LoopRecorder(names, methods, versions, tallies, accessLog.forLoop());
     }
 

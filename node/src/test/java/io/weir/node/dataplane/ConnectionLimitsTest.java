@@ -3,7 +3,7 @@ package io.weir.node.dataplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.NoLeaks;

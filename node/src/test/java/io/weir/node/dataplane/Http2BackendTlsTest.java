@@ -2,7 +2,7 @@ package io.weir.node.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FrameBackend;
 import io.weir.node.testkit.FrameWire;

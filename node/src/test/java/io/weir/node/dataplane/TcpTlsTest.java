@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.config.formation.NodeSettings.Transport;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.testkit.EndedTcp;
 import io.weir.node.testkit.EveryTransport;
 import io.weir.node.testkit.FakePorts;

@@ -3,7 +3,7 @@ package io.weir.node.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.config.formation.NodeSettings;
-import io.weir.node.state.Recorder;
+import io.weir.node.state.TrafficRecorder;
 import io.weir.node.telemetry.LineWriter.LineSink;
 import io.weir.policy.api.testkit.Await;
 import java.io.IOException;
@@ -29,8 +29,8 @@ class AccessLogTest {
         Path path = folder.resolve("access.log");
         Telemetry telemetry =
                 Telemetry.start(new NodeSettings.AccessLog(new NodeSettings.Target.File(path), 1 << 20, 3));
-        Recorder first = telemetry.forLoop(0);
-        Recorder second = telemetry.forLoop(1);
+        TrafficRecorder first = telemetry.forLoop(0);
+        TrafficRecorder second = telemetry.forLoop(1);
         for (int i = 0; i < 300; i++) {
             first.exchangeEnded(new SampleExchange());
             second.exchangeEnded(new SampleExchange().answered(404, "no-route"));

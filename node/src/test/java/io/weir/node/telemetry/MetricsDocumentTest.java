@@ -6,11 +6,11 @@ import io.weir.node.state.CertificateDesk.OrderCounters;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.LimitQuery.LimitCounters;
 import io.weir.node.state.ProviderCounters;
-import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TcpMeter;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
+import io.weir.node.state.TrafficRecorder;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.TcpMeter;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -67,7 +67,7 @@ class MetricsDocumentTest {
                 1,
                 1,
                 new Caches.Disk(true, 1, 1, 1, 1, 1))));
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         var endpoint = SampleExchange.endpoint(new EndpointStatuses(), "orders", "10.0.0.1:80");
         SampleExchange retried = new SampleExchange().at(endpoint).of(ConsumerPlan.declared("acme", Set.of(), ""));
         retried.retries = 1;

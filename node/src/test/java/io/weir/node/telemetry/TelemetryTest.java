@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
-import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TcpMeter;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
+import io.weir.node.state.TrafficRecorder;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import java.util.List;
@@ -23,8 +23,8 @@ class TelemetryTest {
     @Test
     void exchangesOfAllLoopsAreSummedByRouteAndClassOfStatus() {
         RoutePlan orders = SampleExchange.route(0, "orders");
-        Recorder first = telemetry.forLoop(0);
-        Recorder second = telemetry.forLoop(1);
+        TrafficRecorder first = telemetry.forLoop(0);
+        TrafficRecorder second = telemetry.forLoop(1);
         first.exchangeEnded(new SampleExchange().on(orders));
         second.exchangeEnded(new SampleExchange().on(orders));
         second.exchangeEnded(new SampleExchange().on(orders).answered(503, "no-endpoint"));
@@ -45,7 +45,7 @@ class TelemetryTest {
 
     @Test
     void webSocketsAreCountedWhileTheyAreOpen() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         RoutePlan chat = SampleExchange.route(0, "chat");
         loop.tunnelOpened(chat);
         loop.tunnelOpened(chat);
@@ -64,7 +64,7 @@ class TelemetryTest {
 
     @Test
     void callsAreCountedByTheirMethodHoweverTheyWereAskedFor() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         EndpointPlan endpoint = SampleExchange.endpoint(new EndpointStatuses(), "books", "h:1");
         SampleExchange transcoded = new SampleExchange().at(endpoint).calling("/demo.Library/GetBook");
         loop.exchangeEnded(transcoded.ended(GrpcCode.NOT_FOUND));
@@ -79,7 +79,7 @@ class TelemetryTest {
 
     @Test
     void readingTwiceCountsNothingTwice() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         RoutePlan orders = SampleExchange.route(0, "orders");
         loop.exchangeEnded(new SampleExchange().on(orders));
         telemetry.metricsText();
@@ -90,7 +90,7 @@ class TelemetryTest {
 
     @Test
     void aRevisionThatGivesIdsAnewDoesNotMixRoutes() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         RoutePlan oldOrders = SampleExchange.route(0, "orders");
         RoutePlan newItems = SampleExchange.route(0, "items");
         RoutePlan newOrders = SampleExchange.route(500, "orders");
@@ -104,7 +104,7 @@ class TelemetryTest {
 
     @Test
     void endpointsAreCountedByWhatTheyAnsweredAndHowFast() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         for (int i = 0; i < 100; i++) {
             statuses.of("others", "h:" + i);
         }
@@ -120,7 +120,7 @@ class TelemetryTest {
 
     @Test
     void namesBeyondTheBoundShareOneSeries() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         for (int i = 0; i < 2_010; i++) {
             loop.exchangeEnded(new SampleExchange().on(SampleExchange.route(i, "r" + i)));
         }
@@ -132,8 +132,8 @@ class TelemetryTest {
 
     @Test
     void consumersOfTheDocumentAreCountedByNameAndAllOthersTogether() {
-        Recorder first = telemetry.forLoop(0);
-        Recorder second = telemetry.forLoop(1);
+        TrafficRecorder first = telemetry.forLoop(0);
+        TrafficRecorder second = telemetry.forLoop(1);
         first.exchangeEnded(new SampleExchange().of(ConsumerPlan.declared("acme", Set.of(), "gold")));
         second.exchangeEnded(new SampleExchange()
                 .of(ConsumerPlan.declared("acme", Set.of(), "gold"))
@@ -151,7 +151,7 @@ class TelemetryTest {
 
     @Test
     void connectionsAreThoseOpenedAndNotClosed() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         loop.connectionOpened();
         loop.connectionOpened();
         telemetry.metricsText();
@@ -161,7 +161,7 @@ class TelemetryTest {
 
     @Test
     void connectionsAndStreamsOfHttp2AreCountedBeside() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         loop.http2Connection(true);
         loop.http2Stream(true);
         loop.http2Stream(true);
@@ -179,7 +179,7 @@ class TelemetryTest {
 
     @Test
     void connectionsThatWereNotTakenOnAreCountedByTheirLimit() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         loop.connectionRefused("public", ConnectionRefusal.CONNECTIONS_PER_ADDRESS);
         loop.connectionRefused("public", ConnectionRefusal.CONNECTIONS_PER_ADDRESS);
         loop.connectionRefused("public", ConnectionRefusal.NEW_CONNECTIONS_PER_ADDRESS);
@@ -206,7 +206,7 @@ class TelemetryTest {
 
     @Test
     void connectionsOfTcpListenersAreCountedWhileTheyLastAndByTheirEnds() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         TcpMeter first = loop.tcpBegun("raw", "orders");
         TcpMeter second = loop.tcpBegun("raw", "orders");
         first.in(10);
@@ -229,7 +229,7 @@ class TelemetryTest {
 
     @Test
     void connectionsToEndpointsAreCountedWhileTheyAreOpen() {
-        Recorder loop = telemetry.forLoop(0);
+        TrafficRecorder loop = telemetry.forLoop(0);
         var endpoint = SampleExchange.endpoint(statuses, "orders", "10.0.0.1:80");
         loop.upstreamConnection(endpoint, true);
         loop.upstreamConnection(endpoint, true);

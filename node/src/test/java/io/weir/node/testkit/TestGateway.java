@@ -22,15 +22,15 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.ConnectionRefusal;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.RoutePlan;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.StalenessGuard;
 import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TicketKeys;
+import io.weir.node.state.TrafficRecorder;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.policy.api.Filter;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -82,7 +82,7 @@ public final class TestGateway implements AutoCloseable {
                 tls);
     }
 
-    private final class Recording implements Recorder {
+    private final class Recording implements TrafficRecorder {
         @Override
         public void exchangeEnded(ExchangeRecord exchange) {
             ended.add(EndedExchange.of(exchange));

@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.weir.config.model.Listener.ListenerLimits.PerAddress;
 import io.weir.node.dataplane.exchange.ListenerState;
 import io.weir.node.decide.protect.GcraRate;
-import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import java.net.InetAddress;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;

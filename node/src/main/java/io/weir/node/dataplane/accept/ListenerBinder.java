@@ -22,8 +22,8 @@ import io.weir.node.dataplane.tcp.TcpConnection;
 import io.weir.node.dataplane.tls.ClientHelloHandler;
 import io.weir.node.dataplane.tls.ListenerTlsContext;
 import io.weir.node.dataplane.tls.TlsConnection;
-import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.policy.api.StagingException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -183,9 +183,9 @@ final class ListenerBinder {
     private static final class AcceptGuard extends ChannelInboundHandlerAdapter {
         private final ListenerState gate;
         private final AddressLimits limits;
-        private final Recorder recorder;
+        private final TrafficRecorder recorder;
 
-        AcceptGuard(ListenerState gate, AddressLimits limits, Recorder recorder) {
+        AcceptGuard(ListenerState gate, AddressLimits limits, TrafficRecorder recorder) {
             this.gate = gate;
             this.limits = limits;
             this.recorder = recorder;

@@ -14,7 +14,7 @@ import io.weir.node.dataplane.loop.TimerEntry;
 import io.weir.node.decide.proxy.ProxyHeader;
 import io.weir.node.decide.proxy.ProxyHeaderReader;
 import io.weir.node.decide.proxy.ProxyHeaderReader.ProxyParseResult;
-import io.weir.node.state.Recorder.ConnectionRefusal;
+import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.weir.node.dataplane.body.BodyReader;
 import io.weir.node.dataplane.body.WebSocketFrameScanner;
 import io.weir.node.dataplane.upstream.UpstreamStream;
-import io.weir.node.state.Recorder;
+import io.weir.node.state.TrafficRecorder;
 
 /**
  * Relays WebSocket bytes unchanged after a 101 until both sides have ended. The gateway only inserts a Close, at a
@@ -66,7 +66,7 @@ final class WebSocketTunnel {
         exchange.client().resume();
     }
 
-    private Recorder recorder() {
+    private TrafficRecorder recorder() {
         return exchange.loop.recorder();
     }
 

@@ -3,8 +3,8 @@ package io.weir.node.dataplane.loop;
 import io.netty.channel.EventLoop;
 import io.weir.node.filter.EndpointPicker;
 import io.weir.node.state.EndpointStatus;
-import io.weir.node.state.Recorder;
 import io.weir.node.state.Snapshots;
+import io.weir.node.state.TrafficRecorder;
 import io.weir.protocol.http.value.HttpDate;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ public final class LoopContext {
     private final IoTransport transport;
     private final Snapshots snapshots;
     private final EndpointPicker picker;
-    private final Recorder recorder;
+    private final TrafficRecorder recorder;
     private final LoopTimer timer = new LoopTimer(System.nanoTime());
     private final LoopCounters counters = new LoopCounters();
     private final HeadBuffer headBytes = new HeadBuffer();
@@ -32,7 +32,7 @@ public final class LoopContext {
             IoTransport transport,
             Snapshots snapshots,
             EndpointPicker picker,
-            Recorder recorder,
+            TrafficRecorder recorder,
             Consumer<EndpointStatus> ejected) {
         this.index = index;
         this.events = events;
@@ -70,7 +70,7 @@ public final class LoopContext {
         return picker;
     }
 
-    public Recorder recorder() {
+    public TrafficRecorder recorder() {
         return recorder;
     }
 

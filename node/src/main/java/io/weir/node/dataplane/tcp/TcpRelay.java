@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.tcp;
 
 import io.netty.buffer.ByteBuf;
-import io.weir.node.state.Recorder.TcpMeter;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
+import io.weir.node.state.TrafficRecorder.TcpMeter;
 import org.jspecify.annotations.Nullable;
 
 /** Relays bytes between two sides, with backpressure and half-close. Confined to its loop. */

@@ -12,7 +12,7 @@ import io.weir.node.dataplane.tls.TlsResources.ChallengeCertificates;
 import io.weir.node.decide.tls.ClientHello;
 import io.weir.node.decide.tls.ClientHelloParser;
 import io.weir.node.decide.tls.ClientHelloParser.HelloParseResult;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;

@@ -7,8 +7,8 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.internal.tcnative.SSL;
 import io.netty.util.NetUtil;
-import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
+import io.weir.node.state.TrafficRecorder;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.policy.api.ClientTls;
 import io.weir.protocol.http.value.IpAddress;
 import java.nio.channels.ClosedChannelException;
@@ -31,7 +31,7 @@ public final class TlsConnection {
     private static final byte[] NOTHING = {};
 
     private final ListenerTlsContext front;
-    private final Recorder recorder;
+    private final TrafficRecorder recorder;
     private final long begunMillis = System.currentTimeMillis();
     private @Nullable SslHandler handler;
     private @Nullable ServerCertificate shown;
@@ -41,7 +41,7 @@ public final class TlsConnection {
     private boolean challenge;
     private boolean ended;
 
-    public TlsConnection(ListenerTlsContext front, Recorder recorder) {
+    public TlsConnection(ListenerTlsContext front, TrafficRecorder recorder) {
         this.front = front;
         this.recorder = recorder;
     }

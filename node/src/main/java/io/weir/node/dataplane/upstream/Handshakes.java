@@ -1,8 +1,8 @@
 package io.weir.node.dataplane.upstream;
 
 import io.weir.node.state.EndpointPlan;
-import io.weir.node.state.Recorder;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
+import io.weir.node.state.TrafficRecorder;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,11 +15,11 @@ public final class Handshakes {
     private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
     private static final long QUIET_NANOS = 10_000_000_000L;
 
-    private final Recorder recorder;
+    private final TrafficRecorder recorder;
     private @Nullable String lastReason;
     private long loggedAt;
 
-    public Handshakes(Recorder recorder) {
+    public Handshakes(TrafficRecorder recorder) {
         this.recorder = recorder;
     }
 

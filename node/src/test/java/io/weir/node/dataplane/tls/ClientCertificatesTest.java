@@ -2,8 +2,8 @@ package io.weir.node.dataplane.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TicketKeys;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestCa;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.weir.node.control.certificates.MadeByHand;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.state.Recorder.TlsHandshakeOutcome;
 import io.weir.node.state.TicketKeys;
+import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.Logged;
 import io.weir.node.testkit.OpensslClient;

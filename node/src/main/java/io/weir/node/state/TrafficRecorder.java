@@ -1,9 +1,9 @@
 package io.weir.node.state;
 
 /** Receives one loop's events for metrics and the access log. Called only on that loop; never allocates or blocks. */
-public interface Recorder {
+public interface TrafficRecorder {
     /** Records nothing. */
-    Recorder NONE = exchange -> {};
+    TrafficRecorder NONE = exchange -> {};
 
     /** At DONE, once for each exchange. {@code exchange} is reused afterwards: copy what is kept. */
     void exchangeEnded(ExchangeRecord exchange);
@@ -49,7 +49,7 @@ public interface Recorder {
 
     interface Factory {
         /** @param loop index of the event loop, from 0 */
-        Recorder forLoop(int loop);
+        TrafficRecorder forLoop(int loop);
     }
 
     /** Counts the bytes of an open TCP connection. Confined to its loop; does not allocate. */
