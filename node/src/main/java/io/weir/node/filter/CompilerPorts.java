@@ -6,7 +6,7 @@ import io.weir.node.state.EndpointPlan.BackendTls;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.SessionDesk;
@@ -35,5 +35,5 @@ public record CompilerPorts(
         ConfigFiles files,
         Executor workers,
         IdentityProviders providers,
-        Replays replays,
+        ReplayDetector replays,
         Caches caches) {}

@@ -11,7 +11,7 @@ import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Limiter;
 import io.weir.node.state.Limiter.LimitStatus;
 import io.weir.node.state.Limiter.Limiters;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealing;
@@ -141,7 +141,7 @@ public final class FakePorts {
     }
 
     /** The same ports, but for whose word counts about what came before. */
-    public static CompilerPorts remembering(CompilerPorts ports, Replays replays) {
+    public static CompilerPorts remembering(CompilerPorts ports, ReplayDetector replays) {
         return new CompilerPorts(
                 ports.statuses(),
                 ports.limiters(),

@@ -1,12 +1,12 @@
 package io.weir.node.testkit;
 
 import io.weir.node.decide.signature.ReplayCache;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** What one node remembers by itself, since ever. */
-public final class LocalReplays implements Replays {
+public final class LocalReplays implements ReplayDetector {
     private final ReplayCache marks = new ReplayCache(Long.MIN_VALUE, 100_000);
 
     @Override

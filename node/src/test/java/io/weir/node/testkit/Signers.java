@@ -3,7 +3,7 @@ package io.weir.node.testkit;
 import io.weir.config.model.SecretRef;
 import io.weir.config.model.SignatureAlgorithm;
 import io.weir.node.filter.CompilerPorts;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations;
 import java.io.IOException;
 import java.util.EnumMap;
@@ -47,7 +47,7 @@ public final class Signers implements AutoCloseable {
     }
 
     /** One of a cluster. */
-    public TestGateway gateway(TestBackend backend, String credential, Replays replays) {
+    public TestGateway gateway(TestBackend backend, String credential, ReplayDetector replays) {
         UnaryOperator<CompilerPorts> change = ports -> FakePorts.remembering(ports().apply(ports), replays);
         return TestGateway.start(change, document(backend, credential, ""));
     }

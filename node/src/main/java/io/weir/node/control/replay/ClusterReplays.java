@@ -1,7 +1,7 @@
 package io.weir.node.control.replay;
 
 import io.weir.node.control.replay.ReplayAgent.ReplayCommand;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,8 +10,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
-/** {@link Replays} over the cluster. */
-public final class ClusterReplays implements Replays {
+/** {@link ReplayDetector} over the cluster. */
+public final class ClusterReplays implements ReplayDetector {
     private static final int MAX_PENDING = 10_000;
     private static final Duration MAX_WAIT = Duration.ofMillis(300);
 

@@ -2,7 +2,7 @@ package io.weir.node.control.replay;
 
 import io.weir.node.decide.signature.ReplayCache;
 import io.weir.node.decide.signature.ReplayCache.ReplayVote;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.protocol.cluster.ReplayMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -113,7 +113,7 @@ final class ReplayAgent {
 
     private Behavior<ReplayCommand> ask(ReplayCommand.Show show) {
         long number = ++numbers;
-        Replays.Mark mark = show.mark();
+        ReplayDetector.Mark mark = show.mark();
         ReplayMessage.Show question = new ReplayMessage.Show(
                 mark.high(),
                 mark.low(),
@@ -195,16 +195,16 @@ final class ReplayAgent {
 
     private void end(Open open, ReplayVote.Result result) {
         if (ballots.remove(open.number()) != null) {
-            Replays.Seen seen = seen(result);
+            ReplayDetector.Seen seen = seen(result);
             open.asked().loop().execute(() -> open.asked().then().accept(seen));
         }
     }
 
-    private static Replays.Seen seen(ReplayVote.Result result) {
+    private static ReplayDetector.Seen seen(ReplayVote.Result result) {
         return switch (result) {
-            case NEW -> Replays.Seen.FIRST;
-            case SEEN -> Replays.Seen.AGAIN;
-            case OPEN, UNDECIDED -> Replays.Seen.UNKNOWN;
+            case NEW -> ReplayDetector.Seen.FIRST;
+            case SEEN -> ReplayDetector.Seen.AGAIN;
+            case OPEN, UNDECIDED -> ReplayDetector.Seen.UNKNOWN;
         };
     }
 
@@ -225,7 +225,8 @@ final class ReplayAgent {
     /** The protocol of the replay agent. */
     sealed interface ReplayCommand {
         /** A request of this node. */
-        record Show(Replays.Mark mark, Executor loop, Consumer<Replays.Seen> then) implements ReplayCommand {}
+        record Show(ReplayDetector.Mark mark, Executor loop, Consumer<ReplayDetector.Seen> then)
+                implements ReplayCommand {}
 
         /** A message from another node. */
         record Wire(ReplayMessage message) implements ReplayCommand {}

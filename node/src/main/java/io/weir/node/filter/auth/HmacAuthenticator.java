@@ -7,7 +7,7 @@ import io.weir.node.decide.signature.HmacInput.HmacRequirements;
 import io.weir.node.decide.signature.SignedRequest;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
@@ -97,7 +97,7 @@ final class HmacAuthenticator implements Authenticator {
                         && (!current || ContentDigest.matches(digest, body));
     }
 
-    private Replays.@Nullable Mark mark(HmacInput input, byte[] base, SignedRequest request) {
+    private ReplayDetector.@Nullable Mark mark(HmacInput input, byte[] base, SignedRequest request) {
         if (policy.replay() != Credential.Replay.REFUSE) {
             return null;
         }

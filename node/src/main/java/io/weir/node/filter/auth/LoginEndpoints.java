@@ -5,7 +5,7 @@ import io.weir.node.filter.auth.OidcAuthenticator.LoginCookies;
 import io.weir.node.filter.auth.token.LoginFlow;
 import io.weir.node.filter.auth.token.LoginFlow.LoginResult;
 import io.weir.node.filter.auth.token.SessionToken;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.policy.api.Filter.Outcome;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
@@ -43,13 +43,13 @@ final class LoginEndpoints {
     private final Credential.Oidc policy;
     private final LoginFlow logins;
     private final LoginCookies cookies;
-    private final Replays replays;
+    private final ReplayDetector replays;
     private final byte[] login;
     private final byte[] callback;
     private final byte[] logout;
     private final byte[] backChannelLogout;
 
-    LoginEndpoints(Credential.Oidc policy, LoginFlow logins, LoginCookies cookies, Replays replays) {
+    LoginEndpoints(Credential.Oidc policy, LoginFlow logins, LoginCookies cookies, ReplayDetector replays) {
         this.replays = replays;
         this.policy = policy;
         this.logins = logins;

@@ -1,6 +1,6 @@
 package io.weir.node.filter.auth;
 
-import io.weir.node.state.Replays.Mark;
+import io.weir.node.state.ReplayDetector.Mark;
 import io.weir.protocol.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

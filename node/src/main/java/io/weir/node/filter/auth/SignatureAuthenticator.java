@@ -9,7 +9,7 @@ import io.weir.node.decide.signature.SignatureInput.SignatureRequirements;
 import io.weir.node.decide.signature.SignedRequest;
 import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.policy.api.FilterContext;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.RequestHead;
@@ -116,7 +116,7 @@ final class SignatureAuthenticator implements Authenticator {
     }
 
     /** Uses the key's nonce, or else the signature base, because some signatures are malleable. */
-    private Replays.@Nullable Mark mark(SignatureInput input, byte[] base) {
+    private ReplayDetector.@Nullable Mark mark(SignatureInput input, byte[] base) {
         boolean once = policy.replay() == Replay.REFUSE
                 || policy.replay() == Replay.NONCE && !input.nonce().isEmpty();
         if (!once) {

@@ -5,7 +5,7 @@ import io.weir.node.filter.auth.Authenticator.AuthenticatorContext;
 import io.weir.node.filter.auth.Authenticator.Result;
 import io.weir.node.filter.auth.FailedLoginLimiter.FailedLogin;
 import io.weir.node.filter.auth.SignatureKeys.Candidates;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.FilterContext;
 import java.util.function.Predicate;
@@ -34,13 +34,13 @@ final class SignedRequestCheck {
             byte[] signature,
             @Nullable Predicate<byte[]> body,
             int mostBodyBytes,
-            Replays.@Nullable Mark mark,
+            ReplayDetector.@Nullable Mark mark,
             FailedLogin guess) {}
 
     private final FilterContext exchange;
     private final AuthCallback later;
     private final BoundedWork work;
-    private final Replays replays;
+    private final ReplayDetector replays;
     private final Claim claim;
 
     SignedRequestCheck(FilterContext exchange, AuthCallback later, AuthenticatorContext parts, Claim claim) {
@@ -97,7 +97,7 @@ final class SignedRequestCheck {
     }
 
     private Result afterBody(Result signer) {
-        Replays.Mark mark = claim.mark();
+        ReplayDetector.Mark mark = claim.mark();
         if (!(signer instanceof Result.ValidCredential) || mark == null) {
             return signer;
         }

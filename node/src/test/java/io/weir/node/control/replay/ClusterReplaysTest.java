@@ -2,8 +2,8 @@ package io.weir.node.control.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.state.Replays.Mark;
-import io.weir.node.state.Replays.Seen;
+import io.weir.node.state.ReplayDetector.Mark;
+import io.weir.node.state.ReplayDetector.Seen;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.token.KeySource.ProviderMetadata;
 import io.weir.node.filter.auth.token.LoginTicket.LoginStates;
 import io.weir.node.filter.auth.token.SessionRefresh.RefreshResult;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.node.state.Sealing;
 import io.weir.protocol.hash.Sha256;
@@ -130,7 +130,7 @@ public final class LoginFlow {
      * @param then runs once on {@code loop}, never within this call, with the new cookie value (with the old claims if
      *     the issuer is unavailable), empty if the issuer ended the session, or null if the cookie is unchanged
      */
-    public void refresh(SessionToken session, Replays replays, Executor loop, Consumer<@Nullable String> then) {
+    public void refresh(SessionToken session, ReplayDetector replays, Executor loop, Consumer<@Nullable String> then) {
         refresh.refresh(session, replays, loop, refreshed -> then.accept(cookieAfter(session, refreshed)));
     }
 
@@ -164,7 +164,7 @@ public final class LoginFlow {
      *
      * @param then runs once on {@code loop}, possibly within this call, with the response status
      */
-    public void endSessions(byte[] logoutToken, Replays replays, Executor loop, IntConsumer then) {
+    public void endSessions(byte[] logoutToken, ReplayDetector replays, Executor loop, IntConsumer then) {
         logouts.take(
                 logoutToken,
                 replays,

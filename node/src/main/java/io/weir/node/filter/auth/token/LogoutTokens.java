@@ -3,8 +3,8 @@ package io.weir.node.filter.auth.token;
 import io.weir.config.model.Credential;
 import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
 import io.weir.node.filter.auth.token.TokenValidator.Outcome;
-import io.weir.node.state.Replays;
-import io.weir.node.state.Replays.Seen;
+import io.weir.node.state.ReplayDetector;
+import io.weir.node.state.ReplayDetector.Seen;
 import io.weir.node.state.Revocations.SessionRevoker;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
@@ -48,14 +48,14 @@ final class LogoutTokens {
     }
 
     /** {@code then} is run on {@code loop}, once, maybe within this call. */
-    void take(byte[] token, Replays replays, Executor loop, Consumer<Result> then) {
+    void take(byte[] token, ReplayDetector replays, Executor loop, Consumer<Result> then) {
         Outcome now = judge.verify(Sha256.of(token), token, loop, outcome -> verified(outcome, replays, loop, then));
         if (now != null) {
             verified(now, replays, loop, then);
         }
     }
 
-    private void verified(Outcome outcome, Replays replays, Executor loop, Consumer<Result> then) {
+    private void verified(Outcome outcome, ReplayDetector replays, Executor loop, Consumer<Result> then) {
         if (!(outcome instanceof Outcome.Good good) || !isLogout(good.token().claims())) {
             then.accept(outcome instanceof Outcome.Unknown ? Result.UNKNOWN : Result.BAD);
             return;
@@ -80,13 +80,13 @@ final class LogoutTokens {
                 && (claims.get("sub") instanceof String || claims.get(ProviderSessions.ID) instanceof String);
     }
 
-    private Replays.Mark mark(Map<String, Object> claims) {
+    private ReplayDetector.Mark mark(Map<String, Object> claims) {
         String id = "logout\n" + policy.issuer() + "\n" + Claims.text(claims, "jti");
         ByteBuffer hash = ByteBuffer.wrap(Sha256.of(id.getBytes(StandardCharsets.UTF_8)));
         Long issued = Claims.seconds(claims.get("iat"));
         Long end = Claims.seconds(claims.get("exp"));
         long now = clock.seconds();
-        return new Replays.Mark(
+        return new ReplayDetector.Mark(
                 hash.getLong(),
                 hash.getLong(),
                 issued == null ? now : issued,

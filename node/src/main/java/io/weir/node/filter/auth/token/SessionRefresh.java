@@ -8,8 +8,8 @@ import io.weir.node.filter.auth.token.Sessions.ProviderSessions;
 import io.weir.node.filter.auth.token.Sessions.SessionClaims;
 import io.weir.node.filter.auth.token.TokenValidator.Outcome;
 import io.weir.node.state.HttpCalls;
-import io.weir.node.state.Replays;
-import io.weir.node.state.Replays.Seen;
+import io.weir.node.state.ReplayDetector;
+import io.weir.node.state.ReplayDetector.Seen;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.io.IOException;
@@ -103,7 +103,7 @@ final class SessionRefresh {
     }
 
     /** {@code then} is run on {@code loop}, once, never within this call. */
-    void refresh(SessionToken session, Replays replays, Executor loop, Consumer<RefreshResult> then) {
+    void refresh(SessionToken session, ReplayDetector replays, Executor loop, Consumer<RefreshResult> then) {
         String generation = session.id() + " " + session.checked();
         CompletableFuture<RefreshResult> mine = new CompletableFuture<>();
         CompletableFuture<RefreshResult> others = recent.asMap().putIfAbsent(generation, mine);
@@ -122,11 +122,11 @@ final class SessionRefresh {
     }
 
     /** The mark changes periodically, in case the refreshing node has died. */
-    private Replays.Mark mark(String generation) {
+    private ReplayDetector.Mark mark(String generation) {
         long now = clock.seconds();
         String id = "refresh\n" + generation + "\n" + now / REMEMBERED_SECONDS;
         ByteBuffer hash = ByteBuffer.wrap(Sha256.of(id.getBytes(StandardCharsets.UTF_8)));
-        return new Replays.Mark(hash.getLong(), hash.getLong(), now, 0, now + 2 * REMEMBERED_SECONDS);
+        return new ReplayDetector.Mark(hash.getLong(), hash.getLong(), now, 0, now + 2 * REMEMBERED_SECONDS);
     }
 
     private void ask(SessionToken session, Executor loop, CompletableFuture<RefreshResult> then) {

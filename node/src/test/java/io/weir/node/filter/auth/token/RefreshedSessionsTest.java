@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.HttpCalls;
-import io.weir.node.state.Replays;
+import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Secrets;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
@@ -35,7 +35,7 @@ class RefreshedSessionsTest {
     private final TestIssuer issuer = TestIssuer.start();
     private final TestBackend backend = TestBackend.saying("page");
     private final SwitchedRevocations revocations = new SwitchedRevocations();
-    private final Replays replays = new LocalReplays();
+    private final ReplayDetector replays = new LocalReplays();
     private final ExecutorService workers = Executors.newFixedThreadPool(2);
     private final TestBrowser browser = new TestBrowser();
     private final AtomicLong ahead = new AtomicLong();

@@ -4,7 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Cluster-wide replay detection for signed requests, as used by the data plane. Thread-safe. */
-public interface Replays {
+public interface ReplayDetector {
     /** The result of checking a mark. */
     enum Seen {
         /** First use; never returned twice for one mark. */
