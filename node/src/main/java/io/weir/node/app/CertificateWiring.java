@@ -10,7 +10,7 @@ import io.weir.node.control.secret.ClusterTicketKeys;
 import io.weir.node.control.secret.ClusterVault;
 import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.control.secret.Vault;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.state.TicketKeys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,14 +28,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 record CertificateWiring(
         LocalSecrets secrets,
-        Sealing sealing,
+        Sealer sealing,
         Vault vault,
         ClusterCertificateStore kept,
         AcmeChallenges challenges,
         NodeCertificates certificates,
         TicketKeys tickets) {
     /** Call once the node is a member. */
-    static CertificateWiring start(NodeSettings settings, Sealing sealing, ActorSystem<?> system) {
+    static CertificateWiring start(NodeSettings settings, Sealer sealing, ActorSystem<?> system) {
         InstantSource clock = InstantSource.system();
         LocalSecrets secrets = new LocalSecrets(documentFolder(settings), System.getenv());
         Vault vault = ClusterVault.start(system, sealing);
@@ -48,9 +48,9 @@ record CertificateWiring(
     }
 
     /** @throws IOException when the cluster's secret cannot be read */
-    static Sealing sealing(NodeSettings settings) throws IOException {
+    static Sealer sealing(NodeSettings settings) throws IOException {
         Optional<Path> file = settings.cluster().secretFile();
-        return file.isPresent() ? ClusterSecret.inFile(file.get()) : Sealing.UNAVAILABLE;
+        return file.isPresent() ? ClusterSecret.inFile(file.get()) : Sealer.UNAVAILABLE;
     }
 
     /** The base directory for relative paths in the configuration. */

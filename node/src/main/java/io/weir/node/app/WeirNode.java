@@ -34,7 +34,7 @@ import io.weir.node.state.ClusterView;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
 import io.weir.node.state.Spread;
@@ -83,7 +83,7 @@ final class WeirNode implements RejoinLoop.Node {
     private final AtomicBoolean stopRequested = new AtomicBoolean();
     private final NodeLifecycle lifecycle = new NodeLifecycle();
     private Optional<AdminTls> adminTls = Optional.empty();
-    private Sealing sealing = Sealing.UNAVAILABLE;
+    private Sealer sealing = Sealer.UNAVAILABLE;
     /** The listeners last logged. Written when a revision is activated. */
     private volatile List<String> listeners = List.of();
 

@@ -10,7 +10,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AuditLog;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
 import io.weir.node.testkit.TestIssuer;
@@ -68,7 +68,7 @@ class IssuedTokensTest {
                 ref -> {
                     throw new IOException("no secrets here");
                 },
-                Sealing.UNAVAILABLE,
+                Sealer.UNAVAILABLE,
                 workers,
                 FakePorts.NO_ENDS);
     }

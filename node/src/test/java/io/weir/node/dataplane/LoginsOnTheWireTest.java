@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weir.node.filter.CompilerPorts;
 import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.state.Revocations;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.testkit.Documents;
 import io.weir.node.testkit.FakePorts;
 import io.weir.node.testkit.SwitchedRevocations;
@@ -384,7 +384,7 @@ class LoginsOnTheWireTest {
     @Test
     void withoutASecretOfTheClusterSuchADocumentIsRefused() {
         UnaryOperator<CompilerPorts> ports = FakePorts.asking(
-                new OutboundCalls(), ref -> new byte[] {'s'}, Sealing.UNAVAILABLE, revocations, workers);
+                new OutboundCalls(), ref -> new byte[] {'s'}, Sealer.UNAVAILABLE, revocations, workers);
         assertThatThrownBy(() -> TestGateway.start(ports, document("")).close())
                 .isInstanceOf(StagingException.class)
                 .hasMessageContaining("weir.cluster.secret-file");

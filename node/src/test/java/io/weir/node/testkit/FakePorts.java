@@ -14,7 +14,7 @@ import io.weir.node.state.Limiter.Limiters;
 import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Revocations.SessionRevoker;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.SessionDesk;
 import io.weir.policy.api.ConfigFiles;
@@ -109,7 +109,7 @@ public final class FakePorts {
                 FakePorts::nobodyThere,
                 new ConfigFiles(Path.of("")),
                 Runnable::run,
-                new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealing.UNAVAILABLE, Runnable::run, NO_ENDS),
+                new IdentityProviders(FakePorts::nobodyThere, NO_SECRETS, Sealer.UNAVAILABLE, Runnable::run, NO_ENDS),
                 new LocalReplays(),
                 new CacheStores());
     }
@@ -121,7 +121,7 @@ public final class FakePorts {
     }
 
     public static UnaryOperator<CompilerPorts> asking(
-            HttpCalls calls, Secrets secrets, Sealing sealing, Revocations revocations, Executor workers) {
+            HttpCalls calls, Secrets secrets, Sealer sealing, Revocations revocations, Executor workers) {
         return ports -> new CompilerPorts(
                 ports.statuses(),
                 ports.limiters(),

@@ -1,7 +1,7 @@
 package io.weir.node.testkit;
 
 import io.weir.node.control.secret.ClusterSecret;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ public final class Secret {
     private Secret() {}
 
     /** The same for the same numbers; the first one seals. */
-    public static Sealing of(long... seeds) {
+    public static Sealer of(long... seeds) {
         try {
             Path file = Files.createTempFile("weir-secret", "");
             try {

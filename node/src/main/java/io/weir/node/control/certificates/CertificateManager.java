@@ -11,7 +11,7 @@ import io.weir.node.decide.certificate.CertificateWarnings;
 import io.weir.node.decide.certificate.CertificateWarnings.ChallengeListeners;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -111,7 +111,7 @@ public final class CertificateManager implements CertificateDesk {
     @Override
     public CompletionStage<Outcome> upload(String name, String chain, String key, byte[] ocsp) {
         if (!kept.isAvailable()) {
-            return done(new Outcome.NoSecret(Sealing.NO_SECRET_MESSAGE));
+            return done(new Outcome.NoSecret(Sealer.NO_SECRET_MESSAGE));
         }
         Optional<Certificate> other =
                 declared(name).filter(one -> !(one.source() instanceof Certificate.Source.Uploaded));

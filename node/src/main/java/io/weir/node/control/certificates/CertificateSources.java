@@ -5,7 +5,7 @@ import io.weir.node.control.certificates.CertificateFiles.FileStamp;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertificate;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -68,7 +68,7 @@ final class CertificateSources {
         boolean ordered = certificate.source() instanceof Certificate.Source.Acme;
         if (ordered && !kept.isAvailable()) {
             throw new UnusableCertificateException(
-                    "ACME requires a cluster secret to encrypt its keys. " + Sealing.NO_SECRET_MESSAGE);
+                    "ACME requires a cluster secret to encrypt its keys. " + Sealer.NO_SECRET_MESSAGE);
         }
         if (!decided && certificate.source() instanceof Certificate.Source.Acme acme) {
             files.require(acme);

@@ -4,7 +4,7 @@ import io.weir.node.control.certificates.ClusterCertificateStore.StoredCertifica
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +35,7 @@ public final class ClusterChallenges implements AcmeChallenges {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterChallenges.class);
 
     private final ActorSystem<?> system;
-    private final Sealing sealing;
+    private final Sealer sealing;
     private final InstantSource clock;
     private final SelfUniqueAddress self;
     private final ReplicatedValue<LWWMap<String, String>> value;
@@ -44,7 +44,7 @@ public final class ClusterChallenges implements AcmeChallenges {
     /** @param certificate null for an HTTP challenge */
     private record Open(Instant until, String answer, @Nullable CertificateMaterial certificate) {}
 
-    private ClusterChallenges(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
+    private ClusterChallenges(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
         this.system = system;
         this.sealing = sealing;
         this.clock = clock;
@@ -53,7 +53,7 @@ public final class ClusterChallenges implements AcmeChallenges {
     }
 
     /** Subscribes to the challenges of all nodes. */
-    public static ClusterChallenges start(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
+    public static ClusterChallenges start(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
         ClusterChallenges challenges = new ClusterChallenges(system, sealing, clock);
         challenges.value.subscribe(map -> challenges.use(map.getEntries()));
         return challenges;

@@ -1,7 +1,7 @@
 package io.weir.node.control.secret;
 
 import io.weir.config.parse.NamedFiles;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Nonces are 96 random bits. That is safe for 2^32 messages per purpose (NIST SP 800-38D §8.3), far more than
  * certificates or ticket keys need.
  */
-public final class ClusterSecret implements Sealing {
+public final class ClusterSecret implements Sealer {
     private static final int SECRET_BYTES = 32;
     private static final int MAX_SECRETS = 2;
     private static final byte VERSION = 1;

@@ -3,7 +3,7 @@ package io.weir.node.control.secret;
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.decide.ticket.TicketRing;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.state.TicketKeys;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -44,7 +44,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTicketKeys.class);
 
     private final ActorSystem<?> system;
-    private final Sealing sealing;
+    private final Sealer sealing;
     private final InstantSource clock;
     private final SelfUniqueAddress self;
     private final ReplicatedValue<LWWRegister<String>> value;
@@ -60,7 +60,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     private List<TicketKey> shown = List.of();
     private String shownAs = "";
 
-    private ClusterTicketKeys(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
+    private ClusterTicketKeys(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
         this.system = system;
         this.sealing = sealing;
         this.clock = clock;
@@ -70,7 +70,7 @@ public final class ClusterTicketKeys implements TicketKeys {
     }
 
     /** Subscribes to the cluster's keys, and generates them while this node is the leader. */
-    public static ClusterTicketKeys start(ActorSystem<?> system, Sealing sealing, InstantSource clock) {
+    public static ClusterTicketKeys start(ActorSystem<?> system, Sealer sealing, InstantSource clock) {
         ClusterTicketKeys keys = new ClusterTicketKeys(system, sealing, clock);
         keys.value.subscribe(register -> keys.onUpdate(register.getValue()));
         system.scheduler().scheduleWithFixedDelay(Duration.ZERO, TICK, keys::tick, system.executionContext());

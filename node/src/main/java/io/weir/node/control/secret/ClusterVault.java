@@ -2,7 +2,7 @@ package io.weir.node.control.secret;
 
 import io.weir.node.control.shared.ReplicatedValue;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -33,7 +33,7 @@ public final class ClusterVault implements Vault {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVault.class);
 
     private final ActorSystem<?> system;
-    private final Sealing sealing;
+    private final Sealer sealing;
     private final SelfUniqueAddress self;
     private final ReplicatedValue<ORSet<String>> index;
     private final ConcurrentMap<RecordId, ReplicatedValue<LWWRegister<String>>> followed = new ConcurrentHashMap<>();
@@ -58,7 +58,7 @@ public final class ClusterVault implements Vault {
         }
     }
 
-    private ClusterVault(ActorSystem<?> system, Sealing sealing) {
+    private ClusterVault(ActorSystem<?> system, Sealer sealing) {
         this.system = system;
         this.sealing = sealing;
         this.self = DistributedData.get(system).selfUniqueAddress();
@@ -66,7 +66,7 @@ public final class ClusterVault implements Vault {
     }
 
     /** Subscribes to the cluster's records. */
-    public static ClusterVault start(ActorSystem<?> system, Sealing sealing) {
+    public static ClusterVault start(ActorSystem<?> system, Sealer sealing) {
         ClusterVault vault = new ClusterVault(system, sealing);
         vault.index.subscribe(names -> names.getElements().forEach(name -> vault.follow(RecordId.parse(name))));
         system.scheduler().scheduleWithFixedDelay(SEAL_AGAIN, SEAL_AGAIN, vault::sealAgain, system.executionContext());
@@ -197,7 +197,7 @@ public final class ClusterVault implements Vault {
                     id,
                     sealing.isAvailable()
                             ? "is weir.cluster.secret-file the same on all nodes?"
-                            : Sealing.NO_SECRET_MESSAGE);
+                            : Sealer.NO_SECRET_MESSAGE);
         }
         return content;
     }

@@ -10,7 +10,7 @@ import io.weir.node.control.secret.LocalSecrets;
 import io.weir.node.state.CertificateDesk;
 import io.weir.node.state.CertificateDesk.Outcome;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.NoOrders;
@@ -39,7 +39,7 @@ final class CertificateManagerTest {
 
     /** What a node has of certificates. */
     private record Node(NodeCertificates certificates, CertificateDesk desk) {
-        static Node start(ActorSystem<?> system, Path folder, Sealing sealing) {
+        static Node start(ActorSystem<?> system, Path folder, Sealer sealing) {
             InstantSource clock = InstantSource.system();
             ClusterCertificateStore kept = new ClusterCertificateStore(ClusterVault.start(system, sealing), clock);
             NodeCertificates certificates =
@@ -148,9 +148,9 @@ final class CertificateManagerTest {
     @Test
     void whatCannotBeKeptIsRefused() {
         try (InProcessCluster cluster = InProcessCluster.of(1, folder)) {
-            Node without = Node.start(cluster.system(0), folder, Sealing.UNAVAILABLE);
+            Node without = Node.start(cluster.system(0), folder, Sealer.UNAVAILABLE);
             TestCertificate good = CA.leaf("a.test").issue().write(folder, "a");
-            assertThat(without.upload("up", good)).isEqualTo(new Outcome.NoSecret(Sealing.NO_SECRET_MESSAGE));
+            assertThat(without.upload("up", good)).isEqualTo(new Outcome.NoSecret(Sealer.NO_SECRET_MESSAGE));
 
             Node node = Node.start(cluster.system(0), folder, Secret.of(1));
             Outcome refused = node.upload("up", CA.leaf("a.test").expired().issue());

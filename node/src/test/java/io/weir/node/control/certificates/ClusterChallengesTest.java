@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
 import io.weir.node.state.Certificates.CertificateMaterial;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Secret;
 import io.weir.node.testkit.TestCertificate;
@@ -57,7 +57,7 @@ final class ClusterChallengesTest {
             ahead = Duration.ofMinutes(61);
             assertNull(a.tls("shop.test"));
 
-            AcmeChallenges without = ClusterChallenges.start(cluster.system(1), Sealing.UNAVAILABLE, clock);
+            AcmeChallenges without = ClusterChallenges.start(cluster.system(1), Sealer.UNAVAILABLE, clock);
             assertThrows(IllegalStateException.class, () -> without.openHttp("x", "y"));
             assertNull(without.tls("shop.test"));
         }

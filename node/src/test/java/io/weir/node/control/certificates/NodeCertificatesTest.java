@@ -11,7 +11,7 @@ import io.weir.config.model.GatewayConfig;
 import io.weir.config.parse.ConfigReader;
 import io.weir.node.control.certificates.ClusterCertificateStore.Origin;
 import io.weir.node.control.secret.LocalSecrets;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.testkit.MemoryVault;
 import io.weir.node.testkit.NoChallenges;
 import io.weir.node.testkit.TestCa;
@@ -283,7 +283,7 @@ final class NodeCertificatesTest {
                         assertThrows(StagingException.class, () -> without.stage(ordered(""), decided));
                 assertEquals(
                         "certificate shop: ACME requires a cluster secret to encrypt its keys. "
-                                + Sealing.NO_SECRET_MESSAGE,
+                                + Sealer.NO_SECRET_MESSAGE,
                         refused.getMessage());
             }
         }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ final class ClusterSecretTest {
         assertNull(of(A).open("certificate", "other", sealed));
         assertNull(of(A).open("certificateshop", "", sealed));
         assertNull(of(B).open("certificate", "shop", sealed));
-        assertNull(Sealing.UNAVAILABLE.open("certificate", "shop", sealed));
+        assertNull(Sealer.UNAVAILABLE.open("certificate", "shop", sealed));
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.dataplane.tls.TlsEngine;
 import io.weir.node.dataplane.tls.TlsResources;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.state.TicketKeys;
 import io.weir.node.state.TicketKeys.TicketKey;
 import io.weir.node.testkit.InProcessCluster;
@@ -55,7 +55,7 @@ final class ClusterTicketKeysTest {
         }
     }
 
-    private Listening start(ActorSystem<?> system, Sealing sealing) {
+    private Listening start(ActorSystem<?> system, Sealer sealing) {
         return new Listening(ClusterTicketKeys.start(system, sealing, clock));
     }
 
@@ -69,7 +69,7 @@ final class ClusterTicketKeysTest {
 
     @Test
     void keysAreTheSameOnAllNodesAndAreRotated() {
-        Sealing sealing = Secret.of(1);
+        Sealer sealing = Secret.of(1);
         try (InProcessCluster cluster = InProcessCluster.of(2, folder)) {
             List<Listening> nodes = new ArrayList<>();
             nodes.add(start(cluster.system(0), sealing));
@@ -128,8 +128,8 @@ final class ClusterTicketKeysTest {
                 routes: [{ name: all, match: { path: /** }, respond: { body: hello } }]
                 """;
         try (InProcessCluster cluster = InProcessCluster.of(2, folder)) {
-            Listening a = start(cluster.system(0), Sealing.UNAVAILABLE);
-            Listening b = start(cluster.system(1), Sealing.UNAVAILABLE);
+            Listening a = start(cluster.system(0), Sealer.UNAVAILABLE);
+            Listening b = start(cluster.system(1), Sealer.UNAVAILABLE);
             awaitSame(1, List.of(a, b));
             TlsResources portsA = certificates.ports(TlsEngine.BORINGSSL, a.keys);
             TlsResources portsB = certificates.ports(TlsEngine.BORINGSSL, b.keys);

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.weir.node.control.secret.Vault.RecordId;
 import io.weir.node.control.shared.ReplicatedValue.WriteQuorum;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.node.testkit.Secret;
 import io.weir.policy.api.testkit.Await;
@@ -64,7 +64,7 @@ final class ClusterVaultTest {
             Vault d = ClusterVault.start(cluster.grow(), Secret.of(2));
             Await.until(() -> "it is known to be unreadable", () -> d.isUnreadable(SHOP));
             assertTrue(d.get(SHOP).isEmpty());
-            Vault e = ClusterVault.start(cluster.system(1), Sealing.UNAVAILABLE);
+            Vault e = ClusterVault.start(cluster.system(1), Sealer.UNAVAILABLE);
             assertFalse(e.isAvailable());
             assertThrows(IllegalStateException.class, () -> e.put(SHOP, ONE));
             assertArrayEquals(TWO, a.get(SHOP).orElseThrow());

@@ -14,7 +14,7 @@ import io.weir.node.filter.auth.token.ProviderClient.TrustedCertificates;
 import io.weir.node.state.HttpCalls;
 import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.Revocations.SessionRevoker;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.state.Secrets;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.StagingException;
@@ -46,7 +46,7 @@ public final class IdentityProviders implements ProviderCounters {
     private static final long MAX_LOGOUT_AGE_SECONDS = 600;
 
     private final Secrets secrets;
-    private final Sealing sealing;
+    private final Sealer sealing;
     private final SessionRevoker ends;
     private final TokenClock clock;
     private final BoundedWork work;
@@ -67,17 +67,12 @@ public final class IdentityProviders implements ProviderCounters {
     private record Source(String issuer, TokenKeys keys) {}
 
     /** @param workers where signatures are checked and files read; may block */
-    public IdentityProviders(HttpCalls calls, Secrets secrets, Sealing sealing, Executor workers, SessionRevoker ends) {
+    public IdentityProviders(HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends) {
         this(calls, secrets, sealing, workers, ends, TokenClock.SYSTEM);
     }
 
     IdentityProviders(
-            HttpCalls calls,
-            Secrets secrets,
-            Sealing sealing,
-            Executor workers,
-            SessionRevoker ends,
-            TokenClock clock) {
+            HttpCalls calls, Secrets secrets, Sealer sealing, Executor workers, SessionRevoker ends, TokenClock clock) {
         this.ends = ends;
         this.secrets = secrets;
         this.sealing = sealing;
@@ -137,7 +132,7 @@ public final class IdentityProviders implements ProviderCounters {
      */
     public LoginFlow logins(Credential.Oidc oidc) {
         if (!sealing.isAvailable()) {
-            throw new StagingException("browser sessions must be encrypted. " + Sealing.NO_SECRET_MESSAGE);
+            throw new StagingException("browser sessions must be encrypted. " + Sealer.NO_SECRET_MESSAGE);
         }
         check(oidc.clientSecret());
         KeySource source = source(oidc.issuer(), oidc.keys());

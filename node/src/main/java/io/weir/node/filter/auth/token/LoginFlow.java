@@ -7,7 +7,7 @@ import io.weir.node.filter.auth.token.LoginTicket.LoginStates;
 import io.weir.node.filter.auth.token.SessionRefresh.RefreshResult;
 import io.weir.node.state.ReplayDetector;
 import io.weir.node.state.Revocations.SessionRevoker;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.protocol.hash.Sha256;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -89,7 +89,7 @@ public final class LoginFlow {
 
     private final Credential.Oidc policy;
     private final KeySource source;
-    private final Sealing sealing;
+    private final Sealer sealing;
     private final TokenClock clock;
     private final Sessions sessions;
     private final CodeExchange redemption;
@@ -105,7 +105,7 @@ public final class LoginFlow {
             JwtVerifier idTokens,
             TokenValidator logoutTokens,
             ProviderClient calls,
-            Sealing sealing,
+            Sealer sealing,
             SessionRevoker ends,
             TokenClock clock) {
         this.policy = policy;

@@ -1,7 +1,7 @@
 package io.weir.node.filter.auth.token;
 
 import io.weir.node.filter.auth.token.Sessions.Randoms;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -29,7 +29,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
         return new LoginTicket(state, Randoms.text(16), Randoms.text(32), callback, returnTo, nowSeconds);
     }
 
-    String sealed(Sealing sealing, String name) {
+    String sealed(Sealer sealing, String name) {
         byte[] content = StrictJson.bytes(Map.of(
                 "state",
                 state,
@@ -47,7 +47,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
     }
 
     /** Null if it was not sealed by this cluster or has another {@code state}. */
-    static @Nullable LoginTicket open(Sealing sealing, String name, String state, String value) {
+    static @Nullable LoginTicket open(Sealer sealing, String name, String state, String value) {
         byte[] opened;
         try {
             opened = sealing.open(

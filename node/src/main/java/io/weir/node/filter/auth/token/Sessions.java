@@ -6,7 +6,7 @@ import com.nimbusds.jose.util.Base64URL;
 import io.weir.config.model.Credential;
 import io.weir.node.decide.auth.Glob;
 import io.weir.node.decide.auth.SessionTimeouts;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.policy.api.support.Claims;
 import io.weir.protocol.hash.Sha256;
 import java.io.ByteArrayInputStream;
@@ -49,7 +49,7 @@ public final class Sessions {
 
     private static final int MAX_LENGTH = MAX_PARTS * MAX_PART_LENGTH;
 
-    private final Sealing sealing;
+    private final Sealer sealing;
     private final SessionTimeouts terms;
     private final TokenClock clock;
     private final long refreshSeconds;
@@ -65,7 +65,7 @@ public final class Sessions {
     private final Cache<String, SessionToken.Use> uses =
             Caffeine.newBuilder().weakValues().build();
 
-    Sessions(Credential.Oidc policy, Sealing sealing, TokenClock clock) {
+    Sessions(Credential.Oidc policy, Sealer sealing, TokenClock clock) {
         this.sealing = sealing;
         this.clock = clock;
         this.terms = new SessionTimeouts(

@@ -6,7 +6,7 @@ import io.weir.config.model.Credential;
 import io.weir.config.model.Credential.ClaimMapping;
 import io.weir.config.model.Credential.TokenKeys;
 import io.weir.config.model.SecretRef;
-import io.weir.node.state.Sealing;
+import io.weir.node.state.Sealer;
 import io.weir.node.testkit.Secret;
 import io.weir.protocol.hash.Sha256;
 import java.nio.charset.StandardCharsets;
@@ -38,11 +38,11 @@ class SessionsTest {
     private final Sessions sessions = sessions("weir", Secret.of(1));
 
     /** An hour long, ten minutes idle. */
-    private Sessions sessions(String client, Sealing sealing) {
+    private Sessions sessions(String client, Sealer sealing) {
         return sessions(client, sealing, Optional.empty());
     }
 
-    private Sessions sessions(String client, Sealing sealing, Optional<Duration> refresh) {
+    private Sessions sessions(String client, Sealer sealing, Optional<Duration> refresh) {
         Credential.Oidc policy = new Credential.Oidc(
                 "https://id.example",
                 new TokenKeys.Discovered(Optional.empty(), Optional.empty()),

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
  * Encrypts secrets for disks, distributed data and cookies. Any node can decrypt what another encrypted. Thread-safe,
  * never blocks.
  */
-public interface Sealing {
+public interface Sealer {
     /** The node has no secret: nothing can be sealed. */
-    Sealing UNAVAILABLE = new Sealing() {
+    Sealer UNAVAILABLE = new Sealer() {
         @Override
         public boolean isAvailable() {
             return false;
