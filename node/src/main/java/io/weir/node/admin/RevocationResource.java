@@ -1,10 +1,10 @@
 package io.weir.node.admin;
 
 import io.weir.config.model.EnumNames;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.RevocationDesk;
 import io.weir.node.state.RevocationDesk.Revocation;
 import io.weir.node.state.Revocations.Kind;
-import io.weir.node.state.Spread;
 import io.weir.protocol.admin.RevocationsReport;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,7 +79,7 @@ final class RevocationResource {
         return desk.restore(id).thenApply(spread -> answer(id, spread));
     }
 
-    private static HttpResponse answer(String id, Spread spread) {
+    private static HttpResponse answer(String id, ReplicationResult spread) {
         if (!spread.stored()) {
             throw AdminException.notStored();
         }

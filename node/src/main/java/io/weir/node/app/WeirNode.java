@@ -33,11 +33,11 @@ import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.HttpCalls;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Sealer;
 import io.weir.node.state.Secrets;
 import io.weir.node.state.Snapshots;
-import io.weir.node.state.Spread;
 import io.weir.node.telemetry.Telemetry;
 import io.weir.policy.api.ConfigFiles;
 import java.io.IOException;
@@ -284,7 +284,7 @@ final class WeirNode implements RejoinLoop.Node {
         IdentityProviders providers = new IdentityProviders(
                 calls, secrets, keys.sealing(), blocking, (name, forget, by) -> control.revocations()
                         .revoke(Revocations.Kind.SESSION, name, Optional.of(forget), by)
-                        .thenApply(Spread::stored));
+                        .thenApply(ReplicationResult::stored));
         telemetry.watch(providers);
         EndpointStatuses statuses = new EndpointStatuses();
         PeerWiring.open(

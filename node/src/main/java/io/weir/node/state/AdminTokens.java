@@ -20,8 +20,8 @@ public interface AdminTokens {
      */
     CompletionStage<Issued> create(String name, AdminRole role, Optional<Instant> expires, String by);
 
-    /** Revokes a token. Nodes in {@link Spread#applied} already reject it. */
-    CompletionStage<Spread> revoke(String id);
+    /** Revokes a token. Nodes in {@link ReplicationResult#applied} already reject it. */
+    CompletionStage<ReplicationResult> revoke(String id);
 
     /** The token with this secret, if valid at {@code now}. Compares in constant time. */
     Optional<Token> find(String secret, Instant now);
@@ -50,7 +50,7 @@ public interface AdminTokens {
             Optional<Instant> lastUsed) {}
 
     /** @param secret returned only once */
-    record Issued(Token token, String secret, Spread spread) {
+    record Issued(Token token, String secret, ReplicationResult spread) {
         @Override
         public String toString() {
             return "Issued[" + token + "]";

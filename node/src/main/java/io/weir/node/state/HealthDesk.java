@@ -18,7 +18,7 @@ public interface HealthDesk {
     Map<String, String> viewHashes();
 
     /** Starts or stops draining on all nodes. Completes with the replication result; empty for an unknown endpoint. */
-    CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain);
+    CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain);
 
     /**
      * @param inFlight cluster-wide in-flight exchanges, as last gossiped

@@ -23,5 +23,5 @@ public interface PurgeDesk {
     List<Caches.Found> find(String url, int most);
 
     /** A purge's id and replication result. */
-    record Purged(String id, Spread spread) {}
+    record Purged(String id, ReplicationResult spread) {}
 }

@@ -15,10 +15,10 @@ public interface RevocationDesk {
      * @param expires when it may be deleted; empty for never
      * @param by the author
      */
-    CompletionStage<Spread> revoke(Kind kind, String value, Optional<Instant> expires, String by);
+    CompletionStage<ReplicationResult> revoke(Kind kind, String value, Optional<Instant> expires, String by);
 
     /** Cancels a revocation. */
-    CompletionStage<Spread> restore(String id);
+    CompletionStage<ReplicationResult> restore(String id);
 
     Optional<Revocation> find(String id);
 

@@ -11,7 +11,7 @@ import io.weir.config.parse.ConfigReader;
 import io.weir.config.parse.Configuration;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.ConfigDesk.Outcome;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.testkit.WireClient;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -363,14 +363,14 @@ class AdminServerTest {
     @Test
     void drainingNamesTheNodesThatHaveNotHeardOfIt() throws Exception {
         String endpoint = "/v1/upstreams/orders/endpoints/127.0.0.1:9001";
-        node.drainSpread = new Spread(List.of("node-1"), List.of("node-2"), true);
+        node.drainSpread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         for (String change : List.of("/drain", "/undrain")) {
             HttpResponse<String> response = send(request(endpoint + change).POST(HttpRequest.BodyPublishers.noBody()));
             assertThat(response.statusCode()).isEqualTo(202);
             assertThat(json(response).path("applied").toString()).isEqualTo("[\"node-1\"]");
             assertThat(json(response).path("missing").toString()).isEqualTo("[\"node-2\"]");
         }
-        node.drainSpread = new Spread(List.of(), List.of("node-1", "node-2"), false);
+        node.drainSpread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
         assertThat(send(request(endpoint + "/drain").POST(HttpRequest.BodyPublishers.noBody()))
                         .statusCode())
                 .isEqualTo(503);

@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.policy.api.Caches.Purge;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -75,7 +75,7 @@ class CacheResourceTest {
 
     @Test
     void aMemberThatDidNotAnswerIsNamed() throws Exception {
-        node.purges.spread = new Spread(List.of("node-1"), List.of("node-2"), true);
+        node.purges.spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         HttpResponse<String> answer = admin.delete("/v1/cache?all=true");
         assertThat(answer.statusCode()).isEqualTo(202);
         assertThat(AdminClient.json(answer).path("missing").get(0).asText()).isEqualTo("node-2");

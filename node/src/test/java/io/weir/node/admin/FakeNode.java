@@ -10,7 +10,7 @@ import io.weir.node.state.AdminIssuer;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.HealthDesk;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.TrafficDesk;
 import io.weir.protocol.admin.LimitView;
 import io.weir.protocol.admin.NodeReport;
@@ -66,7 +66,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
     volatile Live live;
     volatile boolean up = true;
     volatile boolean ready = true;
-    volatile Spread drainSpread = new Spread(List.of("node-1", "node-2"), List.of(), true);
+    volatile ReplicationResult drainSpread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
     volatile boolean listening = true;
     volatile boolean limitsPlaced = true;
     volatile String failure = "";
@@ -206,7 +206,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
     }
 
     @Override
-    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain) {
+    public CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain) {
         boolean known = upstream.equals("orders") && endpoint.startsWith("127.0.0.1:900");
         if (known && drain != DrainMode.NO) {
             drained.add(drain == DrainMode.SESSIONS_MOVE ? DrainMode.moveKey(endpoint) : endpoint);

@@ -1,7 +1,7 @@
 package io.weir.node.admin;
 
 import io.weir.node.state.PurgeDesk;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 /** Purges that nobody has to carry out. */
 final class FakePurges implements PurgeDesk {
     final List<Purge> all = new ArrayList<>();
-    volatile Spread spread = new Spread(List.of("node-1", "node-2"), List.of(), true);
+    volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
     volatile int extra;
 
     @Override

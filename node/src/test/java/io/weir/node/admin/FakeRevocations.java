@@ -1,8 +1,8 @@
 package io.weir.node.admin;
 
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.RevocationDesk;
 import io.weir.node.state.Revocations.Kind;
-import io.weir.node.state.Spread;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -14,19 +14,19 @@ import java.util.concurrent.CompletionStage;
 /** Revocations of one node, in its memory. */
 final class FakeRevocations implements RevocationDesk {
     final Map<String, Revocation> all = new TreeMap<>();
-    volatile Spread spread = new Spread(List.of("node-1", "node-2"), List.of(), true);
+    volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
     volatile boolean caughtUp = true;
     volatile int extra;
 
     @Override
-    public CompletionStage<Spread> revoke(Kind kind, String value, Optional<Instant> expires, String by) {
+    public CompletionStage<ReplicationResult> revoke(Kind kind, String value, Optional<Instant> expires, String by) {
         String id = idOf(kind, value);
         all.put(id, new Revocation(id, kind, value, Instant.now(), expires, by));
         return CompletableFuture.completedFuture(spread);
     }
 
     @Override
-    public CompletionStage<Spread> restore(String id) {
+    public CompletionStage<ReplicationResult> restore(String id) {
         all.remove(id);
         return CompletableFuture.completedFuture(spread);
     }

@@ -2,7 +2,7 @@ package io.weir.node.admin;
 
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tokens in memory; the secret of a token is "secret-of-" and its name. */
 final class FakeTokens implements AdminTokens {
     final Map<String, Token> bySecret = new ConcurrentHashMap<>();
-    volatile Spread spread = new Spread(List.of("node-1", "node-2"), List.of(), true);
+    volatile ReplicationResult spread = new ReplicationResult(List.of("node-1", "node-2"), List.of(), true);
 
     String secretOf(String name, AdminRole role) {
         return create(name, role, Optional.empty(), "test")
@@ -31,7 +31,7 @@ final class FakeTokens implements AdminTokens {
     }
 
     @Override
-    public CompletionStage<Spread> revoke(String id) {
+    public CompletionStage<ReplicationResult> revoke(String id) {
         bySecret.values().removeIf(token -> token.id().equals(id));
         return CompletableFuture.completedFuture(spread);
     }

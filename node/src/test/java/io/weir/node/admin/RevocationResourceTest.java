@@ -3,7 +3,7 @@ package io.weir.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -51,12 +51,12 @@ class RevocationResourceTest {
 
     @Test
     void aMemberThatDidNotAnswerIsNamed() throws Exception {
-        node.revocations.spread = new Spread(List.of("node-1"), List.of("node-2"), true);
+        node.revocations.spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
         HttpResponse<String> answer = admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}");
         assertThat(answer.statusCode()).isEqualTo(202);
         assertThat(AdminClient.json(answer).path("missing").get(0).asText()).isEqualTo("node-2");
 
-        node.revocations.spread = new Spread(List.of(), List.of("node-1", "node-2"), false);
+        node.revocations.spread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
         assertThat(admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}")
                         .statusCode())
                 .isEqualTo(503);

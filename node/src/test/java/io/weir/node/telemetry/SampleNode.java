@@ -7,7 +7,7 @@ import io.weir.node.decide.health.DrainMode;
 import io.weir.node.state.ClusterView;
 import io.weir.node.state.ConfigDesk;
 import io.weir.node.state.HealthDesk;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,7 +97,7 @@ final class SampleNode implements ClusterView, ConfigDesk, HealthDesk {
     }
 
     @Override
-    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain) {
+    public CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain) {
         throw new UnsupportedOperationException();
     }
 }

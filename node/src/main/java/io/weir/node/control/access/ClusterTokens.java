@@ -5,7 +5,7 @@ import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AdminTokens.Token;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.protocol.hash.Sha256;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -117,7 +117,7 @@ public final class ClusterTokens implements AdminTokens {
     }
 
     @Override
-    public CompletionStage<Spread> revoke(String id) {
+    public CompletionStage<ReplicationResult> revoke(String id) {
         return entries.remove(id).thenApply(spread -> {
             entries.forget(List.of(id + USED));
             return spread;

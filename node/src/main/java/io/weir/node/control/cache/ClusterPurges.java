@@ -2,7 +2,7 @@ package io.weir.node.control.cache;
 
 import io.weir.node.control.shared.SharedEntries;
 import io.weir.node.state.PurgeDesk;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.policy.api.Caches;
 import io.weir.policy.api.Caches.Purge;
 import java.security.SecureRandom;
@@ -96,7 +96,7 @@ public final class ClusterPurges implements PurgeDesk {
         byte[] bytes = new byte[ID_BYTES];
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
-        CompletionStage<Spread> spread = entries.put(id, new PurgeText(Instant.now(), purge).text());
+        CompletionStage<ReplicationResult> spread = entries.put(id, new PurgeText(Instant.now(), purge).text());
         return spread.thenApply(reached -> new Purged(id, reached));
     }
 

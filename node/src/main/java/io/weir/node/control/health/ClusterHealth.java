@@ -7,8 +7,8 @@ import io.weir.node.state.EndpointObservations;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.HealthDesk;
 import io.weir.node.state.Probes;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Snapshots;
-import io.weir.node.state.Spread;
 import io.weir.protocol.cluster.HealthMessage;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +112,7 @@ public final class ClusterHealth implements HealthDesk {
     }
 
     @Override
-    public CompletionStage<Optional<Spread>> drain(String upstream, String endpoint, DrainMode drain) {
+    public CompletionStage<Optional<ReplicationResult>> drain(String upstream, String endpoint, DrainMode drain) {
         if (!board.has(upstream, endpoint)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -138,7 +138,7 @@ public final class ClusterHealth implements HealthDesk {
         }
 
         /** Completes when each member has confirmed or failed to. Unreachable members catch up later. */
-        CompletionStage<Spread> set(String key, DrainMode drain) {
+        CompletionStage<ReplicationResult> set(String key, DrainMode drain) {
             boolean drains = drain != DrainMode.NO;
             boolean moves = drain == DrainMode.SESSIONS_MOVE;
             return value.updateAndReport(

@@ -1,10 +1,10 @@
 package io.weir.node.control.revocation;
 
 import io.weir.node.control.shared.SharedEntries;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.RevocationDesk;
 import io.weir.node.state.Revocations;
 import io.weir.node.state.Revocations.Kind;
-import io.weir.node.state.Spread;
 import io.weir.node.state.StalenessGuard;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,13 +80,13 @@ public final class ClusterRevocations implements RevocationDesk {
     }
 
     @Override
-    public CompletionStage<Spread> revoke(Kind kind, String value, Optional<Instant> expires, String by) {
+    public CompletionStage<ReplicationResult> revoke(Kind kind, String value, Optional<Instant> expires, String by) {
         String id = idOf(kind, value);
         return entries.put(id, RevocationCodec.of(new Revocation(id, kind, value, Instant.now(), expires, by)));
     }
 
     @Override
-    public CompletionStage<Spread> restore(String id) {
+    public CompletionStage<ReplicationResult> restore(String id) {
         return entries.remove(id);
     }
 

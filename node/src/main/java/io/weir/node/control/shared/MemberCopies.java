@@ -1,6 +1,6 @@
 package io.weir.node.control.shared;
 
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -28,7 +28,7 @@ public final class MemberCopies {
      *
      * @param stored whether this node has written the change
      */
-    public static <D extends ReplicatedData> CompletionStage<Spread> having(
+    public static <D extends ReplicatedData> CompletionStage<ReplicationResult> having(
             ActorSystem<?> system, Key<D> key, boolean stored, Predicate<D> change) {
         String replicator = DistributedData.get(Adapter.toClassic(system))
                 .replicator()

@@ -1,6 +1,6 @@
 package io.weir.node.control.shared;
 
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +72,7 @@ public final class ReplicatedValue<D extends ReplicatedData> {
     }
 
     /** Changes the value, and reports the nodes whose copy is {@code applied} and those that are missing. */
-    public CompletionStage<Spread> updateAndReport(UnaryOperator<D> change, Predicate<D> applied) {
+    public CompletionStage<ReplicationResult> updateAndReport(UnaryOperator<D> change, Predicate<D> applied) {
         return write(new Replicator.WriteAll(QUORUM_TIMEOUT), change)
                 .thenCompose(response -> MemberCopies.having(
                         system,

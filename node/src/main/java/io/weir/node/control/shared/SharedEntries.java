@@ -1,7 +1,7 @@
 package io.weir.node.control.shared;
 
 import io.weir.config.formation.ControlPlaneConfig;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.protocol.cluster.EntryMessage;
 import io.weir.protocol.cluster.EntryMessage.Held;
 import java.time.Duration;
@@ -83,11 +83,11 @@ public final class SharedEntries {
     }
 
     /** @param text not empty */
-    public CompletionStage<Spread> put(String id, String text) {
+    public CompletionStage<ReplicationResult> put(String id, String text) {
         return change(id, text, entries -> entries.put(self, id, text));
     }
 
-    public CompletionStage<Spread> remove(String id) {
+    public CompletionStage<ReplicationResult> remove(String id) {
         return change(id, "", entries -> entries.remove(self, id));
     }
 
@@ -140,10 +140,11 @@ public final class SharedEntries {
         return catchUp.first();
     }
 
-    private CompletionStage<Spread> change(String id, String text, UnaryOperator<LWWMap<String, String>> modify) {
+    private CompletionStage<ReplicationResult> change(
+            String id, String text, UnaryOperator<LWWMap<String, String>> modify) {
         CompletionStage<Boolean> stored = write(id, modify);
         return spread(system, true, member -> ask(member, id, text))
-                .thenCombine(stored, (spread, kept) -> new Spread(spread.applied(), spread.missing(), kept));
+                .thenCombine(stored, (spread, kept) -> new ReplicationResult(spread.applied(), spread.missing(), kept));
     }
 
     /**
@@ -152,10 +153,10 @@ public final class SharedEntries {
      * @param stored whether this node has written it
      * @param ask never completes exceptionally
      */
-    static CompletionStage<Spread> spread(
+    static CompletionStage<ReplicationResult> spread(
             ActorSystem<?> system, boolean stored, Function<Member, CompletableFuture<Boolean>> ask) {
         return MemberPoll.call(() -> members(system), ask)
-                .thenApply(answers -> new Spread(names(answers, true), names(answers, false), stored))
+                .thenApply(answers -> new ReplicationResult(names(answers, true), names(answers, false), stored))
                 .thenCompose(spread -> CutOffNodes.get(system).names().thenApply(spread::missingAlso));
     }
 

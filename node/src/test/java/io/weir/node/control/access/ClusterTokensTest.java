@@ -8,7 +8,7 @@ import io.weir.node.state.AdminRole;
 import io.weir.node.state.AdminTokens;
 import io.weir.node.state.AdminTokens.Issued;
 import io.weir.node.state.AdminTokens.Token;
-import io.weir.node.state.Spread;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.hash.Sha256;
@@ -38,7 +38,7 @@ class ClusterTokensTest {
             AdminTokens other = ClusterTokens.start(cluster.system(1));
             Await.until(() -> "both have caught up", () -> one.caughtUp() && other.caughtUp());
             Issued issued = done(one.create("ci", AdminRole.OPERATOR, Optional.empty(), "admin"));
-            assertThat(issued.spread()).matches(Spread::everywhere);
+            assertThat(issued.spread()).matches(ReplicationResult::everywhere);
             assertThat(issued.secret()).hasSize(5 + 16 + 1 + 43);
             assertThat(issued.toString()).doesNotContain(issued.secret());
 

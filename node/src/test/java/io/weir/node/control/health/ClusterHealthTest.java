@@ -18,10 +18,10 @@ import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.EndpointStatus;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.Probes;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.Routing;
 import io.weir.node.state.Snapshot;
 import io.weir.node.state.Snapshots;
-import io.weir.node.state.Spread;
 import io.weir.node.state.UpstreamPlan;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
@@ -120,12 +120,12 @@ class ClusterHealthTest {
         try (InProcessCluster cluster = InProcessCluster.of(2, directory)) {
             Node node = new Node(cluster, 0);
             Await.until(() -> "endpoints", () -> !node.health.endpoints().isEmpty());
-            Spread all = drain(node);
+            ReplicationResult all = drain(node);
             assertThat(all.applied()).hasSize(2);
             assertThat(all.missing()).isEmpty();
 
             cluster.silence(1);
-            Spread one = drain(node);
+            ReplicationResult one = drain(node);
             assertThat(one.stored()).isTrue();
             assertThat(one.applied()).hasSize(1);
             assertThat(one.missing())
@@ -135,7 +135,7 @@ class ClusterHealthTest {
         }
     }
 
-    private static Spread drain(Node node) {
+    private static ReplicationResult drain(Node node) {
         return node.health
                 .drain("orders", "127.0.0.1:3", DrainMode.SESSIONS_STAY)
                 .toCompletableFuture()

@@ -3,9 +3,9 @@ package io.weir.node.control.revocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.node.control.shared.SharedEntriesLoad;
+import io.weir.node.state.ReplicationResult;
 import io.weir.node.state.RevocationDesk.Revocation;
 import io.weir.node.state.Revocations.Kind;
-import io.weir.node.state.Spread;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class ClusterRevocationsTest {
             long before = nodes.get(2).index().version();
 
             long began = System.nanoTime();
-            Spread spread = done(nodes.get(0).revoke(Kind.TOKEN, "id-1", Optional.empty(), "ops"));
+            ReplicationResult spread = done(nodes.get(0).revoke(Kind.TOKEN, "id-1", Optional.empty(), "ops"));
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(1));
             assertThat(spread.everywhere()).as(spread.toString()).isTrue();
             assertThat(spread.applied()).hasSize(3);
@@ -47,7 +47,7 @@ class ClusterRevocationsTest {
                     .extracting(Revocation::value, Revocation::by)
                     .containsExactly(org.assertj.core.groups.Tuple.tuple("id-1", "ops"));
 
-            Spread back = done(nodes.get(1).restore(nodes.get(1).idOf(Kind.TOKEN, "id-1")));
+            ReplicationResult back = done(nodes.get(1).restore(nodes.get(1).idOf(Kind.TOKEN, "id-1")));
             assertThat(back.everywhere()).isTrue();
             assertThat(nodes).noneMatch(node -> node.index().isRevoked(Kind.TOKEN, "id-1"));
         }
@@ -86,7 +86,7 @@ class ClusterRevocationsTest {
         try (InProcessCluster cluster = InProcessCluster.of(3, directory)) {
             List<ClusterRevocations> nodes = start(cluster, 3);
             Address silent = cluster.silence(2);
-            Spread spread = done(nodes.get(0).revoke(Kind.SESSION, "s", Optional.empty(), "ops"));
+            ReplicationResult spread = done(nodes.get(0).revoke(Kind.SESSION, "s", Optional.empty(), "ops"));
             assertThat(spread.stored()).isTrue();
             assertThat(spread.everywhere()).isFalse();
             assertThat(spread.missing()).containsExactly(silent.hostPort().replaceFirst("^[^@]*@", ""));

@@ -11,17 +11,17 @@ import java.util.stream.Stream;
  *     reachable
  * @param stored whether it is on local disk and replicating; if false it is lost
  */
-public record Spread(List<String> applied, List<String> missing, boolean stored) {
-    public Spread {
+public record ReplicationResult(List<String> applied, List<String> missing, boolean stored) {
+    public ReplicationResult {
         applied = List.copyOf(applied);
         missing = List.copyOf(missing);
     }
 
     /** Adds non-members that may be serving without the change. */
-    public Spread missingAlso(List<String> nodes) {
+    public ReplicationResult missingAlso(List<String> nodes) {
         return nodes.isEmpty()
                 ? this
-                : new Spread(
+                : new ReplicationResult(
                         applied,
                         Stream.concat(missing.stream(), nodes.stream())
                                 .distinct()
