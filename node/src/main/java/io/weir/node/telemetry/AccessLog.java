@@ -72,7 +72,7 @@ final class AccessLog {
 
     /** One loop's logger; confined to that loop. */
     static final class ForLoop {
-        private final AccessLine line = new AccessLine();
+        private final AccessLogFormatter line = new AccessLogFormatter();
         private final TcpLine tcpLine = new TcpLine(new JsonLine());
         private final LineRing ring;
 

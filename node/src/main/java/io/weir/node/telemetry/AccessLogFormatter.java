@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
  * Formats an exchange as an access log line (fields: docs/operations.md). Omits absent values, and always the query,
  * which may hold secrets. About 300 bytes and 0.3 µs. One per loop; not thread-safe.
  */
-final class AccessLine {
+final class AccessLogFormatter {
     private static final byte[] TIME = first("time");
     private static final byte[] LISTENER = further("listener");
     private static final byte[] CLIENT = further("client");

@@ -22,10 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AccessLineTest {
+class AccessLogFormatterTest {
     private static final long TIME = Instant.parse("2026-11-01T12:34:56.789Z").toEpochMilli();
 
-    private final AccessLine line = new AccessLine();
+    private final AccessLogFormatter line = new AccessLogFormatter();
 
     @Test
     void anExchangeIsOneLineWithWhatIsKnownOfIt() {
