@@ -43,7 +43,7 @@ final class NodeCommand implements Callable<Integer> {
             names = {"--log-format", "--log"},
             paramLabel = "FORMAT",
             description = "text (default) or json.")
-    private Logging.Form log = Logging.Form.TEXT;
+    private Logging.Format log = Logging.Format.TEXT;
 
     @Option(
             names = "--form-cluster",

@@ -12,8 +12,8 @@ import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.TcpRecord;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.node.telemetry.JsonLine.AddressText;
-import io.weir.node.telemetry.JsonLine.TimeText;
+import io.weir.node.telemetry.JsonLine.AddressFormatter;
+import io.weir.node.telemetry.JsonLine.TimestampFormatter;
 import io.weir.node.telemetry.LineWriter.LineRing;
 import io.weir.node.telemetry.LineWriter.LineSink;
 import java.io.FileDescriptor;
@@ -128,7 +128,7 @@ final class AccessLog {
         private static final byte[] RETRIES = further("retries");
 
         private final JsonLine line;
-        private final TimeText time = new TimeText();
+        private final TimestampFormatter time = new TimestampFormatter();
         private final Map<TcpCloseReason, String> words = new EnumMap<>(TcpCloseReason.class);
 
         TcpLine(JsonLine line) {
@@ -149,7 +149,7 @@ final class AccessLog {
             time.write(epochMillis, line);
             text(LISTENER, record.listener());
             line.name(CLIENT);
-            AddressText.write(record.clientAddress(), line);
+            AddressFormatter.write(record.clientAddress(), line);
             if (!record.serverName().isEmpty()) {
                 text(TLS_NAME, record.serverName());
             }

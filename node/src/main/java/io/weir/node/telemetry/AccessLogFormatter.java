@@ -3,8 +3,8 @@ package io.weir.node.telemetry;
 import io.weir.node.state.EndpointPlan;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.state.RoutePlan;
-import io.weir.node.telemetry.JsonLine.AddressText;
-import io.weir.node.telemetry.JsonLine.TimeText;
+import io.weir.node.telemetry.JsonLine.AddressFormatter;
+import io.weir.node.telemetry.JsonLine.TimestampFormatter;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.policy.api.DenialReason;
@@ -45,7 +45,7 @@ final class AccessLogFormatter {
     private static final byte[] OPERATION = further("operation");
 
     private final JsonLine line = new JsonLine();
-    private final TimeText time = new TimeText();
+    private final TimestampFormatter time = new TimestampFormatter();
 
     private static byte[] first(String name) {
         return ('"' + name + "\":").getBytes(StandardCharsets.US_ASCII);
@@ -79,7 +79,7 @@ final class AccessLogFormatter {
     private void request(RequestHead head) {
         text(LISTENER, head.listener());
         line.name(CLIENT);
-        AddressText.write(head.clientAddress(), line);
+        AddressFormatter.write(head.clientAddress(), line);
         Method method = head.method();
         text(METHOD, method == Method.OTHER ? head.methodText() : method.name());
         text(HOST, head.buffer(), head.hostStart(), head.hostEnd(), JsonLine.MAX_SHORT);

@@ -1,7 +1,7 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.telemetry.Instruments.GaugeSet;
-import io.weir.node.telemetry.Instruments.Source;
+import io.weir.node.telemetry.Instruments.MetricSource;
 import io.weir.policy.api.Caches;
 import java.util.HashMap;
 import java.util.List;
@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import kamon.tag.TagSet;
 
 /** This node's cache metrics, labelled with configured policy names. */
-final class CacheSource implements Source {
-    private final Supplier<List<Caches.Stats>> figures;
+final class CacheSource implements MetricSource {
+    private final Supplier<List<Caches.Stats>> stats;
     private final GaugeSet bytes = new GaugeSet(Metric.CACHE_BYTES);
     private final GaugeSet entries = new GaugeSet(Metric.CACHE_ENTRIES);
     private final GaugeSet diskOn = new GaugeSet(Metric.CACHE_DISK_ON);
@@ -20,12 +20,12 @@ final class CacheSource implements Source {
     private final Map<String, Long> before = new HashMap<>();
 
     CacheSource(Supplier<List<Caches.Stats>> figures) {
-        this.figures = figures;
+        this.stats = figures;
     }
 
     @Override
     public void update(Instruments to) {
-        for (Caches.Stats of : figures.get()) {
+        for (Caches.Stats of : stats.get()) {
             TagSet tags = TagSet.of("policy", of.policy());
             bytes.set(to, tags, (double) of.bytes());
             entries.set(to, tags, (double) of.entries());

@@ -2,7 +2,7 @@ package io.weir.node.telemetry;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.weir.node.telemetry.Measure.Latency;
+import io.weir.node.telemetry.Measure.LatencyBuckets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,7 +28,7 @@ final class Instruments {
     private static final Config SETTINGS = ConfigFactory.parseResources(Instruments.class, "kamon.conf")
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
-    private static final DynamicRange DURATIONS = new DynamicRange(1, Latency.MAX_MICROS, 2);
+    private static final DynamicRange DURATIONS = new DynamicRange(1, LatencyBuckets.MAX_MICROS, 2);
 
     private final MetricRegistry counts = new MetricRegistry(SETTINGS, new Clock.Anchored());
     private final MetricRegistry gauges = new MetricRegistry(SETTINGS, new Clock.Anchored());
@@ -100,7 +100,7 @@ final class Instruments {
     }
 
     /** Metrics that are sampled at scrape time. */
-    interface Source {
+    interface MetricSource {
         /** Brings the instruments up to date. Called by one thread at a time. */
         void update(Instruments instruments);
     }

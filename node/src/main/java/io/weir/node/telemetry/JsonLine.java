@@ -136,10 +136,10 @@ final class JsonLine {
     }
 
     /** Formats IPv4 in dotted decimal and IPv6 per RFC 5952, without allocating. */
-    static final class AddressText {
+    static final class AddressFormatter {
         private static final int GROUPS = 8;
 
-        private AddressText() {}
+        private AddressFormatter() {}
 
         /** @param address 4 or 16 bytes */
         static void write(byte[] address, JsonLine line) {
@@ -212,7 +212,7 @@ final class JsonLine {
     }
 
     /** Formats timestamps as {@code "2026-11-01T12:34:56.789Z"}, caching the text per second. Not thread-safe. */
-    static final class TimeText {
+    static final class TimestampFormatter {
         private static final int MILLIS_AT = 21;
 
         private final byte[] text = "\"1970-01-01T00:00:00.000Z\"".getBytes(StandardCharsets.US_ASCII);
@@ -221,7 +221,7 @@ final class JsonLine {
         void write(long epochMillis, JsonLine line) {
             long now = Math.floorDiv(epochMillis, 1000L);
             if (now != second) {
-                secondIs(now);
+                setSecond(now);
             }
             int millis = (int) (epochMillis - now * 1000);
             text[MILLIS_AT] = (byte) ('0' + millis / 100);
@@ -230,7 +230,7 @@ final class JsonLine {
             line.raw(text);
         }
 
-        private void secondIs(long epochSecond) {
+        private void setSecond(long epochSecond) {
             LocalDateTime time = LocalDateTime.ofEpochSecond(epochSecond, 0, ZoneOffset.UTC);
             digits(1, 4, time.getYear());
             digits(6, 2, time.getMonthValue());

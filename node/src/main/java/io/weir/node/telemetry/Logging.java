@@ -6,7 +6,7 @@ import io.weir.config.model.EnumNames;
 public final class Logging {
     private static final String CONFIGURATION = "logback.configurationFile";
 
-    public enum Form {
+    public enum Format {
         /** One human-readable line per event. */
         TEXT("logback.xml"),
         /** A JSON object for each event. */
@@ -14,7 +14,7 @@ public final class Logging {
 
         private final String resource;
 
-        Form(String resource) {
+        Format(String resource) {
             this.resource = resource;
         }
 
@@ -28,7 +28,7 @@ public final class Logging {
     private Logging() {}
 
     /** Selects the format. Has no effect after the first logger is created, or if {@code -Dlogback.configurationFile} is set. */
-    public static void use(Form form) {
+    public static void use(Format form) {
         if (System.getProperty(CONFIGURATION) == null) {
             System.setProperty(CONFIGURATION, form.resource);
         }

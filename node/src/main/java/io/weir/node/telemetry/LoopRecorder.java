@@ -50,15 +50,15 @@ final class LoopRecorder implements TrafficRecorder {
     private final Map<String, Tally> endpointsByName = new HashMap<>();
     private final Map<String, VersionTallies> versions = new HashMap<>();
     private final Map<String, Map<String, Meter>> tcp = new HashMap<>();
-    private final NamedTallies routesByName;
-    private final NamedTallies tunnels;
-    private final NamedTallies consumers;
-    private final NamedTallies listeners;
-    private final NamedTallies calls;
-    private final NamedTallies operations;
-    private final NamedTallies problems;
-    private final NamedTallies denials;
-    private final NamedTallies codings;
+    private final CountersByName routesByName;
+    private final CountersByName tunnels;
+    private final CountersByName consumers;
+    private final CountersByName listeners;
+    private final CountersByName calls;
+    private final CountersByName operations;
+    private final CountersByName problems;
+    private final CountersByName denials;
+    private final CountersByName codings;
     private final Tally undeclared;
     private final Tally loop;
 
@@ -91,19 +91,19 @@ final class LoopRecorder implements TrafficRecorder {
         this.book = book;
         this.all = all;
         this.log = log;
-        routesByName = new NamedTallies("route ", name -> new Tally(Series.ROUTE, name), names, all);
-        tunnels = new NamedTallies("route ", name -> new Tally(Series.TUNNEL, name), names, all);
-        consumers = new NamedTallies("consumer ", name -> new Tally(Series.CONSUMER, name), names, all);
-        listeners = new NamedTallies("listener ", name -> new Tally(Series.LISTENER, name), names, all);
-        calls = new NamedTallies("", name -> pair(Series.GRPC_METHOD, name, '/'), methods, all);
-        operations = new NamedTallies("operation ", name -> pair(Series.GRAPHQL_OPERATION, name, ' '), methods, all);
+        routesByName = new CountersByName("route ", name -> new Tally(Series.ROUTE, name), names, all);
+        tunnels = new CountersByName("route ", name -> new Tally(Series.TUNNEL, name), names, all);
+        consumers = new CountersByName("consumer ", name -> new Tally(Series.CONSUMER, name), names, all);
+        listeners = new CountersByName("listener ", name -> new Tally(Series.LISTENER, name), names, all);
+        calls = new CountersByName("", name -> pair(Series.GRPC_METHOD, name, '/'), methods, all);
+        operations = new CountersByName("operation ", name -> pair(Series.GRAPHQL_OPERATION, name, ' '), methods, all);
         Names few = new Names(MAX_PROBLEMS);
-        problems = new NamedTallies("", type -> new Tally(Series.PROBLEM, type), few, all);
+        problems = new CountersByName("", type -> new Tally(Series.PROBLEM, type), few, all);
         Names own = new Names(Integer.MAX_VALUE); // built-in labels are few
-        denials = new NamedTallies("", reason -> new Tally(Series.DENIAL, reason), own, all);
-        codings = new NamedTallies("", coding -> new Tally(Series.CODING, coding), own, all);
-        undeclared = handed(new Tally(Series.CONSUMER, UNDECLARED));
-        loop = handed(new Tally(Series.LOOP));
+        denials = new CountersByName("", reason -> new Tally(Series.DENIAL, reason), own, all);
+        codings = new CountersByName("", coding -> new Tally(Series.CODING, coding), own, all);
+        undeclared = register(new Tally(Series.CONSUMER, UNDECLARED));
+        loop = register(new Tally(Series.LOOP));
     }
 
     /** Splits {@code package.Service/Method} or {@code query Orders}. Without a separator the first part is empty. */
@@ -112,7 +112,7 @@ final class LoopRecorder implements TrafficRecorder {
         return new Tally(series, name.substring(0, Math.max(0, at)), name.substring(at + 1));
     }
 
-    private Tally handed(Tally tally) {
+    private Tally register(Tally tally) {
         all.add(tally);
         return tally;
     }
@@ -220,7 +220,7 @@ final class LoopRecorder implements TrafficRecorder {
         String upstream = own ? plan.upstream() : Names.OTHER;
         String endpoint = own ? plan.id() : Names.OTHER;
         Tally tally = endpointsByName.computeIfAbsent(
-                upstream + '/' + endpoint, key -> handed(new Tally(Series.ENDPOINT, upstream, endpoint)));
+                upstream + '/' + endpoint, key -> register(new Tally(Series.ENDPOINT, upstream, endpoint)));
         endpoints[slot] = tally;
         return tally;
     }
@@ -323,13 +323,13 @@ final class LoopRecorder implements TrafficRecorder {
         if (!listener.equals(Names.OTHER) && !names.admits("tcp " + listener + '/' + upstream)) {
             return tcp(Names.OTHER, Names.OTHER);
         }
-        Meter made = new Meter(handed(new Tally(Series.TCP, listener, upstream)));
+        Meter made = new Meter(register(new Tally(Series.TCP, listener, upstream)));
         tcp.computeIfAbsent(listener, any -> new HashMap<>()).put(upstream, made);
         return made;
     }
 
     /** One loop's counters by name. Names beyond the cardinality limit share {@link Names#OTHER}. */
-    private static final class NamedTallies {
+    private static final class CountersByName {
         private final Map<String, Tally> byName = new HashMap<>();
         private final String kind;
         private final Function<String, Tally> make;
@@ -341,7 +341,7 @@ final class LoopRecorder implements TrafficRecorder {
          * @param names the cardinality limit
          * @param all passes new counters to the collector
          */
-        NamedTallies(String kind, Function<String, Tally> make, Names names, Queue<Tally> all) {
+        CountersByName(String kind, Function<String, Tally> make, Names names, Queue<Tally> all) {
             this.kind = kind;
             this.make = make;
             this.names = names;

@@ -2,7 +2,7 @@ package io.weir.node.telemetry;
 
 import io.weir.config.model.EnumNames;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.telemetry.Tally.Counts;
+import io.weir.node.telemetry.Tally.PaddedCounters;
 import io.weir.protocol.grpc.GrpcCode;
 import java.util.Arrays;
 import java.util.function.ToLongFunction;
@@ -110,7 +110,7 @@ final class Measure {
     /** How many counts it needs. */
     int size() {
         return switch (kind) {
-            case DURATION, ANSWER_DURATION, UPSTREAM_DURATION -> Latency.BUCKETS;
+            case DURATION, ANSWER_DURATION, UPSTREAM_DURATION -> LatencyBuckets.BUCKETS;
             case OPEN -> 2;
             default -> Math.max(1, labels.length);
         };
@@ -121,7 +121,7 @@ final class Measure {
         return kind != Kind.EVENTS && kind != Kind.OPEN;
     }
 
-    void add(ExchangeRecord exchange, Counts counts, int at) {
+    void add(ExchangeRecord exchange, PaddedCounters counts, int at) {
         switch (kind) {
             case SUM -> {
                 if (value != null) {
@@ -130,7 +130,7 @@ final class Measure {
             }
             case STATUS -> counts.add(at + statusClass(exchange), 1);
             case UPSTREAM_STATUS -> {
-                if (isAnswered(exchange)) {
+                if (hasUpstreamResponse(exchange)) {
                     counts.add(at + statusClass(exchange), 1);
                 }
             }
@@ -148,7 +148,7 @@ final class Measure {
                 }
             }
             case UPSTREAM_DURATION -> {
-                if (isAnswered(exchange)) {
+                if (hasUpstreamResponse(exchange)) {
                     addDuration(counts, at, exchange.upstreamHeadNanos - exchange.upstreamStartNanos);
                 }
             }
@@ -156,8 +156,8 @@ final class Measure {
         }
     }
 
-    private static void addDuration(Counts counts, int at, long nanos) {
-        counts.add(at + Latency.bucketOf(nanos), 1);
+    private static void addDuration(PaddedCounters counts, int at, long nanos) {
+        counts.add(at + LatencyBuckets.bucketOf(nanos), 1);
     }
 
     private static int statusClass(ExchangeRecord exchange) {
@@ -165,12 +165,12 @@ final class Measure {
         return status >= 100 && status < 600 ? status / 100 : 0;
     }
 
-    private static boolean isAnswered(ExchangeRecord exchange) {
+    private static boolean hasUpstreamResponse(ExchangeRecord exchange) {
         return exchange.problemType == null && exchange.upstreamHeadNanos != 0;
     }
 
     /** @param always whether there is a series before anything was counted */
-    void feed(Counts counts, int at, Instruments to, Metric metric, TagSet tags, boolean always) {
+    void feed(PaddedCounters counts, int at, Instruments to, Metric metric, TagSet tags, boolean always) {
         switch (kind) {
             case DURATION, ANSWER_DURATION, UPSTREAM_DURATION -> feedHistogram(counts, at, to, metric, tags);
             case OPEN -> {
@@ -193,13 +193,13 @@ final class Measure {
         }
     }
 
-    private static void feedHistogram(Counts counts, int at, Instruments to, Metric metric, TagSet tags) {
+    private static void feedHistogram(PaddedCounters counts, int at, Instruments to, Metric metric, TagSet tags) {
         Histogram histogram = null;
-        for (int bucket = 0; bucket < Latency.BUCKETS; bucket++) {
+        for (int bucket = 0; bucket < LatencyBuckets.BUCKETS; bucket++) {
             long more = counts.take(at + bucket);
             if (more > 0) {
                 histogram = histogram == null ? to.histogram(metric, tags) : histogram;
-                histogram.record(Latency.middleMicros(bucket), more);
+                histogram.record(LatencyBuckets.middleMicros(bucket), more);
             }
         }
     }
@@ -208,7 +208,7 @@ final class Measure {
      * Log-linear duration buckets: one per microsecond below 16 µs, then eight per doubling. A bucket is at most 12.5 %
      * wide, so its midpoint is within 6 %. The last holds everything from 134 s.
      */
-    static final class Latency {
+    static final class LatencyBuckets {
         private static final int LINEAR = 16;
         private static final int FIRST_BIT = 4;
         private static final int LAST_BIT = 26;
@@ -219,7 +219,7 @@ final class Measure {
         /** Above the middle of every bucket, in microseconds. */
         static final long MAX_MICROS = 1L << (LAST_BIT + 1);
 
-        private Latency() {}
+        private LatencyBuckets() {}
 
         /** The bucket of a duration; negative ones count as zero. */
         static int bucketOf(long nanos) {

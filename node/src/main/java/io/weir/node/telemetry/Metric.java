@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * for dots and end with the unit and, for counters, {@code _total}.
  *
  * <p>Metrics with a {@link Series} are counted on the loops: one line here adds a per-exchange counter, and {@link
- * LoopRecorder} updates those of {@link Measure#events}. The others are read from a {@link Source}.
+ * LoopRecorder} updates those of {@link Measure#events}. The others are read from a {@link MetricSource}.
  */
 enum Metric {
     REQUESTS("weir.requests", "Completed requests, by route and status class", Series.ROUTE, statuses()),
@@ -186,12 +186,12 @@ enum Metric {
     final @Nullable Series series;
     final Measure measure;
 
-    /** Read by a {@link Source}. */
+    /** Read by a {@link MetricSource}. */
     Metric(String id, String help) {
         this(id, MeasurementUnit.none(), help, null, events());
     }
 
-    /** Read by a {@link Source}. */
+    /** Read by a {@link MetricSource}. */
     Metric(String id, MeasurementUnit unit, String help) {
         this(id, unit, help, null, events());
     }

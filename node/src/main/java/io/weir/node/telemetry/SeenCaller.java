@@ -37,7 +37,7 @@ final class SeenCaller {
         return total > 0;
     }
 
-    Caller told(long nowMillis) {
+    Caller toReport(long nowMillis) {
         return new Caller(
                 version, kind, name, hour.sum(nowMillis), day.sum(nowMillis), total, Instant.ofEpochMilli(seenMillis));
     }

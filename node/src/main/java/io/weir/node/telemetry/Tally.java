@@ -37,12 +37,12 @@ final class Tally {
     private static final int[] SIZES = new int[Series.values().length];
 
     /** Each metric's offset within the counts of its series. */
-    private static final int[] AT = new int[ALL.length];
+    private static final int[] OFFSETS = new int[ALL.length];
 
     static {
         for (Metric metric : ALL) {
             if (metric.series != null) {
-                AT[metric.ordinal()] = SIZES[metric.series.ordinal()];
+                OFFSETS[metric.ordinal()] = SIZES[metric.series.ordinal()];
                 SIZES[metric.series.ordinal()] += metric.measure.size();
             }
         }
@@ -53,7 +53,7 @@ final class Tally {
     private final Measure[] ofExchanges;
     private final int[] places;
     private final TagSet tags;
-    private final Counts counts;
+    private final PaddedCounters counts;
 
     /** @param values of the series' tags */
     Tally(Series series, String... values) {
@@ -63,13 +63,15 @@ final class Tally {
                 .filter(metric -> metric.measure.isOfExchanges())
                 .toArray(Metric[]::new);
         ofExchanges = Arrays.stream(counted).map(metric -> metric.measure).toArray(Measure[]::new);
-        places = Arrays.stream(counted).mapToInt(metric -> AT[metric.ordinal()]).toArray();
+        places = Arrays.stream(counted)
+                .mapToInt(metric -> OFFSETS[metric.ordinal()])
+                .toArray();
         TagSet named = TagSet.Empty();
         for (int i = 0; i < values.length; i++) {
             named = named.withTag(series.tags[i], values[i]);
         }
         tags = named;
-        counts = new Counts(SIZES[series.ordinal()]);
+        counts = new PaddedCounters(SIZES[series.ordinal()]);
     }
 
     /** Adds an exchange that has ended to all metrics of the series. */
@@ -80,23 +82,23 @@ final class Tally {
     }
 
     void add(Metric metric, long amount) {
-        counts.add(AT[metric.ordinal()], amount);
+        counts.add(OFFSETS[metric.ordinal()], amount);
     }
 
     /** @param which the tag value, indexed by its ordinal */
     void add(Metric metric, Enum<?> which) {
-        counts.add(AT[metric.ordinal()] + which.ordinal(), 1);
+        counts.add(OFFSETS[metric.ordinal()] + which.ordinal(), 1);
     }
 
     /** Updates a gauge of open items. */
     void change(Metric metric, boolean opened) {
-        counts.add(AT[metric.ordinal()] + (opened ? Measure.OPENED : Measure.CLOSED), 1);
+        counts.add(OFFSETS[metric.ordinal()] + (opened ? Measure.OPENED : Measure.CLOSED), 1);
     }
 
     /** Transfers the increase since the last call. One thread at a time. */
     void feed(Instruments to) {
         for (Metric metric : metrics) {
-            metric.measure.feed(counts, AT[metric.ordinal()], to, metric, tags, series == Series.LOOP);
+            metric.measure.feed(counts, OFFSETS[metric.ordinal()], to, metric, tags, series == Series.LOOP);
         }
     }
 
@@ -104,7 +106,7 @@ final class Tally {
      * Counters written by one loop and read by one collector. An increment is a load, an add and an opaque store, so that
      * the JIT cannot keep it in a register; the collector sees it almost at once.
      */
-    static final class Counts {
+    static final class PaddedCounters {
         private static final VarHandle VALUES = MethodHandles.arrayElementVarHandle(long[].class);
 
         /** 128 bytes of padding on each side prevent false sharing between loops. */
@@ -113,7 +115,7 @@ final class Tally {
         private final long[] values;
         private final long[] taken;
 
-        Counts(int size) {
+        PaddedCounters(int size) {
             values = new long[size + 2 * PADDING];
             taken = new long[size];
         }

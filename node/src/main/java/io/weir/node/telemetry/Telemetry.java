@@ -12,7 +12,7 @@ import io.weir.node.state.ProviderCounters;
 import io.weir.node.state.TrafficDesk.VersionCallers;
 import io.weir.node.state.TrafficRecorder;
 import io.weir.node.telemetry.Instruments.GaugeSet;
-import io.weir.node.telemetry.Instruments.Source;
+import io.weir.node.telemetry.Instruments.MetricSource;
 import io.weir.policy.api.Caches;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
@@ -48,7 +48,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     private final Names methods = new Names(MAX_METHODS);
     private final VersionBook versions = new VersionBook(InstantSource.system());
     private final Queue<Tally> tallies = new ConcurrentLinkedQueue<>();
-    private final CopyOnWriteArrayList<Source> sources = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<MetricSource> sources = new CopyOnWriteArrayList<>();
     private @Nullable Instruments instruments;
 
     private final AccessLog accessLog;
@@ -148,8 +148,8 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
 
     /** Registers the ACME order counters. Call once. */
     public void watch(OrderCounters orders) {
-        Rising issued = new Rising(orders::issued);
-        Rising failed = new Rising(orders::failed);
+        CounterDelta issued = new CounterDelta(orders::issued);
+        CounterDelta failed = new CounterDelta(orders::failed);
         sources.add(to -> {
             issued.feed(to.counter(Metric.ACME_ORDERS, TagSet.of("outcome", "issued")));
             failed.feed(to.counter(Metric.ACME_ORDERS, TagSet.of("outcome", "failed")));
@@ -173,7 +173,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
      * @param total must never decrease
      */
     public void counter(String name, String help, LongSupplier total) {
-        Rising rising = new Rising(total);
+        CounterDelta rising = new CounterDelta(total);
         sources.add(
                 to -> rising.feed(to.counter(name, help, MeasurementUnit.none()).withoutTags()));
     }
@@ -202,10 +202,10 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     }
 
     /** Process metrics: heap, GC, threads, CPU and files. */
-    private static final class JvmSource implements Source {
+    private static final class JvmSource implements MetricSource {
         private static final long NANOS_PER_MILLI = 1_000_000;
 
-        private record Reading(Metric metric, TagSet tags, Rising total) {}
+        private record Reading(Metric metric, TagSet tags, CounterDelta total) {}
 
         private final List<Reading> rising = new ArrayList<>();
         private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -220,7 +220,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
         }
 
         private void rising(Metric metric, TagSet tags, LongSupplier total) {
-            rising.add(new Reading(metric, tags, new Rising(total)));
+            rising.add(new Reading(metric, tags, new CounterDelta(total)));
         }
 
         @Override
@@ -250,7 +250,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     }
 
     /** Cluster, configuration and endpoint metrics, as seen by this node. */
-    private static final class NodeSource implements Source {
+    private static final class NodeSource implements MetricSource {
         private final ClusterView cluster;
         private final ConfigDesk config;
         private final HealthDesk health;
@@ -304,11 +304,11 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     }
 
     /** Converts an external total to increments. One thread at a time. */
-    private static final class Rising {
+    private static final class CounterDelta {
         private final LongSupplier total;
         private long last;
 
-        Rising(LongSupplier total) {
+        CounterDelta(LongSupplier total) {
             this.total = total;
         }
 

@@ -1,7 +1,7 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.state.TrafficDesk.VersionCallers;
-import io.weir.node.telemetry.VersionTallies.CallerTally;
+import io.weir.node.telemetry.VersionTallies.CallerCounter;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -34,7 +34,7 @@ final class VersionBook implements VersionCallers {
     private final Map<String, Page> pages = new ConcurrentHashMap<>();
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
 
-    private record Entry(CallerTally tally, SeenCaller caller) {}
+    private record Entry(CallerCounter tally, SeenCaller caller) {}
 
     VersionBook(InstantSource clock) {
         this.clock = clock;
@@ -99,7 +99,7 @@ final class VersionBook implements VersionCallers {
     }
 
     /** Attributes the counter to the caller. */
-    void read(CallerTally tally, SeenCaller caller) {
+    void read(CallerCounter tally, SeenCaller caller) {
         entries.add(new Entry(tally, caller));
     }
 
@@ -127,7 +127,7 @@ final class VersionBook implements VersionCallers {
                 .map(Entry::caller)
                 .distinct()
                 .filter(SeenCaller::wasSeen)
-                .map(caller -> caller.told(now))
+                .map(caller -> caller.toReport(now))
                 .sorted(Comparator.comparing(Caller::seen).reversed())
                 .limit(MAX_TOLD)
                 .toList();

@@ -2,7 +2,7 @@ package io.weir.node.telemetry;
 
 import io.netty.util.collection.LongObjectHashMap;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.telemetry.Tally.Counts;
+import io.weir.node.telemetry.Tally.PaddedCounters;
 import io.weir.node.telemetry.VersionBook.ClientNetwork;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.RequestHead;
@@ -21,10 +21,10 @@ final class VersionTallies {
     private final VersionBook book;
     private final VersionBook.Page page;
     private final Queue<Tally> all;
-    private final Map<String, CallerTally> consumers = new HashMap<>();
-    private final LongObjectHashMap<CallerTally> networks = new LongObjectHashMap<>();
-    private @Nullable CallerTally otherConsumers;
-    private @Nullable CallerTally otherNetworks;
+    private final Map<String, CallerCounter> consumers = new HashMap<>();
+    private final LongObjectHashMap<CallerCounter> networks = new LongObjectHashMap<>();
+    private @Nullable CallerCounter otherConsumers;
+    private @Nullable CallerCounter otherNetworks;
 
     /** @param name {@code api/version} */
     VersionTallies(String api, String version, String name, VersionBook book, Queue<Tally> all) {
@@ -38,56 +38,56 @@ final class VersionTallies {
     void add(ExchangeRecord exchange) {
         ConsumerPlan consumer = exchange.consumer;
         if (consumer != null) {
-            CallerTally known = consumers.get(consumer.name());
+            CallerCounter known = consumers.get(consumer.name());
             (known == null ? learn(consumer) : known).add();
             return;
         }
         RequestHead head = exchange.head;
         if (head != null) {
             long network = ClientNetwork.of(head.clientAddress());
-            CallerTally known = networks.get(network);
+            CallerCounter known = networks.get(network);
             (known == null ? learn(network) : known).add();
         }
     }
 
-    private CallerTally learn(ConsumerPlan consumer) {
+    private CallerCounter learn(ConsumerPlan consumer) {
         SeenCaller caller = page.consumer(consumer.name());
         if (caller == null) {
-            CallerTally known = otherConsumers;
-            CallerTally other = known == null ? tally(Names.OTHER, page.otherConsumers()) : known;
+            CallerCounter known = otherConsumers;
+            CallerCounter other = known == null ? tally(Names.OTHER, page.otherConsumers()) : known;
             otherConsumers = other;
             return other;
         }
         String label = consumer.declared() ? consumer.name() : UNDECLARED;
         boolean own = book.labels().admits(api + '/' + version + ' ' + label);
-        CallerTally tally = tally(own ? label : Names.OTHER, caller);
+        CallerCounter tally = tally(own ? label : Names.OTHER, caller);
         consumers.put(consumer.name(), tally);
         return tally;
     }
 
-    private CallerTally learn(long network) {
+    private CallerCounter learn(long network) {
         SeenCaller caller = page.network(network);
         if (caller == null) {
-            CallerTally known = otherNetworks;
-            CallerTally other = known == null ? tally(UNKNOWN, page.otherNetworks()) : known;
+            CallerCounter known = otherNetworks;
+            CallerCounter other = known == null ? tally(UNKNOWN, page.otherNetworks()) : known;
             otherNetworks = other;
             return other;
         }
-        CallerTally tally = tally(UNKNOWN, caller);
+        CallerCounter tally = tally(UNKNOWN, caller);
         networks.put(network, tally);
         return tally;
     }
 
-    private CallerTally tally(String label, SeenCaller caller) {
+    private CallerCounter tally(String label, SeenCaller caller) {
         Tally metrics = new Tally(Tally.Series.VERSION_CALLER, api, version, label);
-        CallerTally tally = new CallerTally(metrics, new Counts(1));
+        CallerCounter tally = new CallerCounter(metrics, new PaddedCounters(1));
         book.read(tally, caller);
         all.add(metrics);
         return tally;
     }
 
     /** One caller's requests to one version on one loop, counted separately for metrics and the {@link VersionBook}. */
-    record CallerTally(Tally metrics, Counts book) {
+    record CallerCounter(Tally metrics, PaddedCounters book) {
         void add() {
             metrics.add(Metric.VERSION_REQUESTS, 1);
             book.add(0, 1);

@@ -2,7 +2,7 @@ package io.weir.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.telemetry.Measure.Latency;
+import io.weir.node.telemetry.Measure.LatencyBuckets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,23 +19,25 @@ class LatencyTest {
         "9000000000000,130023424,the last takes all that is longer",
     })
     void durationsFallIntoTheirBucket(long nanos, long middle, String why) {
-        assertThat(Latency.middleMicros(Latency.bucketOf(nanos))).as(why).isEqualTo(middle);
+        assertThat(LatencyBuckets.middleMicros(LatencyBuckets.bucketOf(nanos)))
+                .as(why)
+                .isEqualTo(middle);
     }
 
     @Test
     void theMiddleOfABucketIsInItAndAtMostSixPercentAway() {
-        for (long micros = 1; micros < Latency.MAX_MICROS; micros += 1 + micros / 50) {
-            int bucket = Latency.bucketOf(micros * 1000);
-            long middle = Latency.middleMicros(bucket);
-            assertThat(Latency.bucketOf(middle * 1000)).isEqualTo(bucket);
+        for (long micros = 1; micros < LatencyBuckets.MAX_MICROS; micros += 1 + micros / 50) {
+            int bucket = LatencyBuckets.bucketOf(micros * 1000);
+            long middle = LatencyBuckets.middleMicros(bucket);
+            assertThat(LatencyBuckets.bucketOf(middle * 1000)).isEqualTo(bucket);
             assertThat(Math.abs(middle - micros)).isLessThanOrEqualTo(Math.max(1, micros / 16));
         }
     }
 
     @Test
     void bucketsRiseWithoutGaps() {
-        for (int bucket = 1; bucket < Latency.BUCKETS; bucket++) {
-            assertThat(Latency.middleMicros(bucket)).isGreaterThan(Latency.middleMicros(bucket - 1));
+        for (int bucket = 1; bucket < LatencyBuckets.BUCKETS; bucket++) {
+            assertThat(LatencyBuckets.middleMicros(bucket)).isGreaterThan(LatencyBuckets.middleMicros(bucket - 1));
         }
     }
 }

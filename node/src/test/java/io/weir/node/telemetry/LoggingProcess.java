@@ -8,7 +8,7 @@ final class LoggingProcess {
     private LoggingProcess() {}
 
     public static void main(String[] args) {
-        Logging.use(Logging.Form.valueOf(args[0]));
+        Logging.use(Logging.Format.valueOf(args[0]));
         Logger weir = LoggerFactory.getLogger("io.weir.node.app.Sample");
         weir.info("joined \"{}\"", "the\ncluster");
         weir.debug("not said");
