@@ -126,7 +126,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
 
     /** Registers the cache metrics. Call once. */
     public void watchCaches(Supplier<List<Caches.Stats>> figures) {
-        sources.add(new CacheSource(figures));
+        sources.add(new CacheMetrics(figures));
     }
 
     /** Registers the revocation and admin API metrics. Call once. */

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import kamon.tag.TagSet;
 
 /** This node's cache metrics, labelled with configured policy names. */
-final class CacheSource implements MetricSource {
+final class CacheMetrics implements MetricSource {
     private final Supplier<List<Caches.Stats>> stats;
     private final GaugeSet bytes = new GaugeSet(Metric.CACHE_BYTES);
     private final GaugeSet entries = new GaugeSet(Metric.CACHE_ENTRIES);
@@ -19,7 +19,7 @@ final class CacheSource implements MetricSource {
     private final GaugeSet diskEntries = new GaugeSet(Metric.CACHE_DISK_ENTRIES);
     private final Map<String, Long> before = new HashMap<>();
 
-    CacheSource(Supplier<List<Caches.Stats>> figures) {
+    CacheMetrics(Supplier<List<Caches.Stats>> figures) {
         this.stats = figures;
     }
 
