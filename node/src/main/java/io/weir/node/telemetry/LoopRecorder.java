@@ -37,7 +37,7 @@ final class LoopRecorder implements TrafficRecorder {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final Names names;
+    private final CardinalityLimit names;
     private final Queue<Tally> all;
     private final VersionBook book;
     private final AccessLog.@Nullable ForLoop log;
@@ -86,7 +86,12 @@ final class LoopRecorder implements TrafficRecorder {
      * @param book tracks version callers; shared
      * @param all passes new counters to the collector; shared and thread-safe
      */
-    LoopRecorder(Names names, Names methods, VersionBook book, Queue<Tally> all, AccessLog.@Nullable ForLoop log) {
+    LoopRecorder(
+            CardinalityLimit names,
+            CardinalityLimit methods,
+            VersionBook book,
+            Queue<Tally> all,
+            AccessLog.@Nullable ForLoop log) {
         this.names = names;
         this.book = book;
         this.all = all;
@@ -97,9 +102,9 @@ final class LoopRecorder implements TrafficRecorder {
         listeners = new CountersByName("listener ", name -> new Tally(Series.LISTENER, name), names, all);
         calls = new CountersByName("", name -> pair(Series.GRPC_METHOD, name, '/'), methods, all);
         operations = new CountersByName("operation ", name -> pair(Series.GRAPHQL_OPERATION, name, ' '), methods, all);
-        Names few = new Names(MAX_PROBLEMS);
+        CardinalityLimit few = new CardinalityLimit(MAX_PROBLEMS);
         problems = new CountersByName("", type -> new Tally(Series.PROBLEM, type), few, all);
-        Names own = new Names(Integer.MAX_VALUE); // built-in labels are few
+        CardinalityLimit own = new CardinalityLimit(Integer.MAX_VALUE); // built-in labels are few
         denials = new CountersByName("", reason -> new Tally(Series.DENIAL, reason), own, all);
         codings = new CountersByName("", coding -> new Tally(Series.CODING, coding), own, all);
         undeclared = register(new Tally(Series.CONSUMER, UNDECLARED));
@@ -171,7 +176,7 @@ final class LoopRecorder implements TrafficRecorder {
     private static String method(ExchangeRecord exchange) {
         RequestHead head = exchange.head;
         if (head == null || exchange.endpoint == null || exchange.grpcCode == GrpcCode.UNIMPLEMENTED) {
-            return Names.OTHER;
+            return CardinalityLimit.OTHER;
         }
         String target = exchange.callTarget;
         return target == null ? head.text(head.pathStart() + 1, head.pathEnd()) : target.substring(1);
@@ -217,8 +222,8 @@ final class LoopRecorder implements TrafficRecorder {
             endpoints = Arrays.copyOf(endpoints, Math.max(slot + 1, endpoints.length * 2));
         }
         boolean own = names.admits("endpoint " + plan.upstream() + '/' + plan.id());
-        String upstream = own ? plan.upstream() : Names.OTHER;
-        String endpoint = own ? plan.id() : Names.OTHER;
+        String upstream = own ? plan.upstream() : CardinalityLimit.OTHER;
+        String endpoint = own ? plan.id() : CardinalityLimit.OTHER;
         Tally tally = endpointsByName.computeIfAbsent(
                 upstream + '/' + endpoint, key -> register(new Tally(Series.ENDPOINT, upstream, endpoint)));
         endpoints[slot] = tally;
@@ -320,20 +325,20 @@ final class LoopRecorder implements TrafficRecorder {
         if (meter != null) {
             return meter;
         }
-        if (!listener.equals(Names.OTHER) && !names.admits("tcp " + listener + '/' + upstream)) {
-            return tcp(Names.OTHER, Names.OTHER);
+        if (!listener.equals(CardinalityLimit.OTHER) && !names.admits("tcp " + listener + '/' + upstream)) {
+            return tcp(CardinalityLimit.OTHER, CardinalityLimit.OTHER);
         }
         Meter made = new Meter(register(new Tally(Series.TCP, listener, upstream)));
         tcp.computeIfAbsent(listener, any -> new HashMap<>()).put(upstream, made);
         return made;
     }
 
-    /** One loop's counters by name. Names beyond the cardinality limit share {@link Names#OTHER}. */
+    /** One loop's counters by name. Names beyond the cardinality limit share {@link CardinalityLimit#OTHER}. */
     private static final class CountersByName {
         private final Map<String, Tally> byName = new HashMap<>();
         private final String kind;
         private final Function<String, Tally> make;
-        private final Names names;
+        private final CardinalityLimit names;
         private final Queue<Tally> all;
 
         /**
@@ -341,7 +346,7 @@ final class LoopRecorder implements TrafficRecorder {
          * @param names the cardinality limit
          * @param all passes new counters to the collector
          */
-        CountersByName(String kind, Function<String, Tally> make, Names names, Queue<Tally> all) {
+        CountersByName(String kind, Function<String, Tally> make, CardinalityLimit names, Queue<Tally> all) {
             this.kind = kind;
             this.make = make;
             this.names = names;
@@ -354,8 +359,8 @@ final class LoopRecorder implements TrafficRecorder {
         }
 
         private Tally learn(String name) {
-            if (!name.equals(Names.OTHER) && !names.admits(kind + name)) {
-                return of(Names.OTHER);
+            if (!name.equals(CardinalityLimit.OTHER) && !names.admits(kind + name)) {
+                return of(CardinalityLimit.OTHER);
             }
             Tally tally = make.apply(name);
             all.add(tally);

@@ -44,8 +44,8 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
     /** The cardinality limit for gRPC methods. */
     private static final int MAX_METHODS = 500;
 
-    private final Names names = new Names(MAX_NAMES);
-    private final Names methods = new Names(MAX_METHODS);
+    private final CardinalityLimit names = new CardinalityLimit(MAX_NAMES);
+    private final CardinalityLimit methods = new CardinalityLimit(MAX_METHODS);
     private final VersionBook versions = new VersionBook(InstantSource.system());
     private final Queue<Tally> tallies = new ConcurrentLinkedQueue<>();
     private final CopyOnWriteArrayList<MetricSource> sources = new CopyOnWriteArrayList<>();

@@ -27,7 +27,7 @@ final class VersionBook implements VersionCallers {
     /** The cardinality limit for versions and their consumers, separate from that for routes and endpoints. */
     private static final int MAX_SERIES = 1_000;
 
-    private final Names labels = new Names(MAX_SERIES);
+    private final CardinalityLimit labels = new CardinalityLimit(MAX_SERIES);
     private final InstantSource clock;
     private final Instant since;
     private final AtomicInteger count = new AtomicInteger();
@@ -42,7 +42,7 @@ final class VersionBook implements VersionCallers {
     }
 
     /** Limits the consumer and version labels. */
-    Names labels() {
+    CardinalityLimit labels() {
         return labels;
     }
 

@@ -54,13 +54,13 @@ final class VersionTallies {
         SeenCaller caller = page.consumer(consumer.name());
         if (caller == null) {
             CallerCounter known = otherConsumers;
-            CallerCounter other = known == null ? tally(Names.OTHER, page.otherConsumers()) : known;
+            CallerCounter other = known == null ? tally(CardinalityLimit.OTHER, page.otherConsumers()) : known;
             otherConsumers = other;
             return other;
         }
         String label = consumer.declared() ? consumer.name() : UNDECLARED;
         boolean own = book.labels().admits(api + '/' + version + ' ' + label);
-        CallerCounter tally = tally(own ? label : Names.OTHER, caller);
+        CallerCounter tally = tally(own ? label : CardinalityLimit.OTHER, caller);
         consumers.put(consumer.name(), tally);
         return tally;
     }

@@ -26,7 +26,7 @@ class VersionBookTest {
     private final LoopRecorder other = loop();
 
     private LoopRecorder loop() {
-        return new LoopRecorder(new Names(5_000), new Names(10), book, all, null);
+        return new LoopRecorder(new CardinalityLimit(5_000), new CardinalityLimit(10), book, all, null);
     }
 
     private static SampleExchange call(String version) {

@@ -7,14 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * Limits label cardinality: the first names get their own series, and later ones share {@link #OTHER}. Consulted once
  * per name and loop, never on the hot path. Thread-safe.
  */
-final class Names {
+final class CardinalityLimit {
     /** Cannot collide with a configured name. */
     static final String OTHER = "(other)";
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
     private final int most;
 
-    Names(int most) {
+    CardinalityLimit(int most) {
         this.most = most;
     }
 
