@@ -34,7 +34,7 @@ final class VersionBook implements VersionCallers {
     private final Map<String, Page> pages = new ConcurrentHashMap<>();
     private final Queue<Entry> entries = new ConcurrentLinkedQueue<>();
 
-    private record Entry(CallerCounter tally, SeenCaller caller) {}
+    private record Entry(CallerCounter tally, CallerStats caller) {}
 
     VersionBook(InstantSource clock) {
         this.clock = clock;
@@ -54,39 +54,39 @@ final class VersionBook implements VersionCallers {
     /** The callers of one version. Thread-safe. */
     final class Page {
         private final String version;
-        private final Map<String, SeenCaller> consumers = new ConcurrentHashMap<>();
-        private final Map<Long, SeenCaller> networks = new ConcurrentHashMap<>();
-        private final SeenCaller otherConsumers;
-        private final SeenCaller otherNetworks;
+        private final Map<String, CallerStats> consumers = new ConcurrentHashMap<>();
+        private final Map<Long, CallerStats> networks = new ConcurrentHashMap<>();
+        private final CallerStats otherConsumers;
+        private final CallerStats otherNetworks;
 
         private Page(String version) {
             this.version = version;
-            this.otherConsumers = new SeenCaller(version, Kind.OTHER, "consumers");
-            this.otherNetworks = new SeenCaller(version, Kind.OTHER, "networks");
+            this.otherConsumers = new CallerStats(version, Kind.OTHER, "consumers");
+            this.otherNetworks = new CallerStats(version, Kind.OTHER, "networks");
         }
 
         /** Null if the caller limit is reached. */
         @Nullable
-        SeenCaller consumer(String name) {
-            return line(consumers, name, key -> new SeenCaller(version, Kind.CONSUMER, key));
+        CallerStats consumer(String name) {
+            return line(consumers, name, key -> new CallerStats(version, Kind.CONSUMER, key));
         }
 
         /** @param network from {@link ClientNetwork} */
         @Nullable
-        SeenCaller network(long network) {
-            return line(networks, network, key -> new SeenCaller(version, Kind.NETWORK, ClientNetwork.text(key)));
+        CallerStats network(long network) {
+            return line(networks, network, key -> new CallerStats(version, Kind.NETWORK, ClientNetwork.text(key)));
         }
 
-        SeenCaller otherConsumers() {
+        CallerStats otherConsumers() {
             return otherConsumers;
         }
 
-        SeenCaller otherNetworks() {
+        CallerStats otherNetworks() {
             return otherNetworks;
         }
 
-        private <K> @Nullable SeenCaller line(Map<K, SeenCaller> lines, K key, Function<K, SeenCaller> make) {
-            SeenCaller known = lines.get(key);
+        private <K> @Nullable CallerStats line(Map<K, CallerStats> lines, K key, Function<K, CallerStats> make) {
+            CallerStats known = lines.get(key);
             if (known != null || lines.size() >= MAX_OF_A_KIND || count.get() >= MAX) {
                 return known;
             }
@@ -99,7 +99,7 @@ final class VersionBook implements VersionCallers {
     }
 
     /** Attributes the counter to the caller. */
-    void read(CallerCounter tally, SeenCaller caller) {
+    void read(CallerCounter tally, CallerStats caller) {
         entries.add(new Entry(tally, caller));
     }
 
@@ -126,7 +126,7 @@ final class VersionBook implements VersionCallers {
         return entries.stream()
                 .map(Entry::caller)
                 .distinct()
-                .filter(SeenCaller::wasSeen)
+                .filter(CallerStats::wasSeen)
                 .map(caller -> caller.toReport(now))
                 .sorted(Comparator.comparing(Caller::seen).reversed())
                 .limit(MAX_TOLD)

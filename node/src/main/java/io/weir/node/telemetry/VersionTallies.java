@@ -51,7 +51,7 @@ final class VersionTallies {
     }
 
     private CallerCounter learn(ConsumerPlan consumer) {
-        SeenCaller caller = page.consumer(consumer.name());
+        CallerStats caller = page.consumer(consumer.name());
         if (caller == null) {
             CallerCounter known = otherConsumers;
             CallerCounter other = known == null ? tally(CardinalityLimit.OTHER, page.otherConsumers()) : known;
@@ -66,7 +66,7 @@ final class VersionTallies {
     }
 
     private CallerCounter learn(long network) {
-        SeenCaller caller = page.network(network);
+        CallerStats caller = page.network(network);
         if (caller == null) {
             CallerCounter known = otherNetworks;
             CallerCounter other = known == null ? tally(UNKNOWN, page.otherNetworks()) : known;
@@ -78,7 +78,7 @@ final class VersionTallies {
         return tally;
     }
 
-    private CallerCounter tally(String label, SeenCaller caller) {
+    private CallerCounter tally(String label, CallerStats caller) {
         Tally metrics = new Tally(Tally.Series.VERSION_CALLER, api, version, label);
         CallerCounter tally = new CallerCounter(metrics, new PaddedCounters(1));
         book.read(tally, caller);

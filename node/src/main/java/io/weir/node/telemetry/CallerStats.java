@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 
 /** Request counts for one caller of a version. Guarded by its {@link VersionBook}. */
-final class SeenCaller {
+final class CallerStats {
     private static final long STEP_MILLIS = 5 * 60_000L;
     private static final int STEPS_AN_HOUR = 12;
     private static final long HOUR_MILLIS = 60 * 60_000L;
@@ -20,7 +20,7 @@ final class SeenCaller {
     private long total;
     private long seenMillis;
 
-    SeenCaller(String version, VersionCallers.Kind kind, String name) {
+    CallerStats(String version, VersionCallers.Kind kind, String name) {
         this.version = version;
         this.kind = kind;
         this.name = name;
