@@ -10,7 +10,7 @@ import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TcpMeter;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
 import io.weir.node.state.UpstreamPlan;
-import io.weir.node.telemetry.Tally.Series;
+import io.weir.node.telemetry.SeriesCounters.Series;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.http.RequestHead;
@@ -38,16 +38,16 @@ final class LoopRecorder implements TrafficRecorder {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final CardinalityLimit names;
-    private final Queue<Tally> all;
+    private final Queue<SeriesCounters> all;
     private final VersionBook book;
     private final AccessLog.@Nullable ForLoop log;
 
     /** Names only, since a plan would keep its whole revision in memory. */
     private @Nullable String[] plans = new String[64];
 
-    private @Nullable Tally[] routes = new Tally[64];
-    private @Nullable Tally[] endpoints = new Tally[64];
-    private final Map<String, Tally> endpointsByName = new HashMap<>();
+    private @Nullable SeriesCounters[] routes = new SeriesCounters[64];
+    private @Nullable SeriesCounters[] endpoints = new SeriesCounters[64];
+    private final Map<String, SeriesCounters> endpointsByName = new HashMap<>();
     private final Map<String, VersionTallies> versions = new HashMap<>();
     private final Map<String, Map<String, Meter>> tcp = new HashMap<>();
     private final CountersByName routesByName;
@@ -59,11 +59,11 @@ final class LoopRecorder implements TrafficRecorder {
     private final CountersByName problems;
     private final CountersByName denials;
     private final CountersByName codings;
-    private final Tally undeclared;
-    private final Tally loop;
+    private final SeriesCounters undeclared;
+    private final SeriesCounters loop;
 
     /** Live byte counts for connections from one TCP listener to one upstream. */
-    private record Meter(Tally tally) implements TcpMeter {
+    private record Meter(SeriesCounters tally) implements TcpMeter {
         @Override
         public void in(int bytes) {
             tally.add(Metric.TCP_BYTES_IN, bytes);
@@ -90,34 +90,34 @@ final class LoopRecorder implements TrafficRecorder {
             CardinalityLimit names,
             CardinalityLimit methods,
             VersionBook book,
-            Queue<Tally> all,
+            Queue<SeriesCounters> all,
             AccessLog.@Nullable ForLoop log) {
         this.names = names;
         this.book = book;
         this.all = all;
         this.log = log;
-        routesByName = new CountersByName("route ", name -> new Tally(Series.ROUTE, name), names, all);
-        tunnels = new CountersByName("route ", name -> new Tally(Series.TUNNEL, name), names, all);
-        consumers = new CountersByName("consumer ", name -> new Tally(Series.CONSUMER, name), names, all);
-        listeners = new CountersByName("listener ", name -> new Tally(Series.LISTENER, name), names, all);
+        routesByName = new CountersByName("route ", name -> new SeriesCounters(Series.ROUTE, name), names, all);
+        tunnels = new CountersByName("route ", name -> new SeriesCounters(Series.TUNNEL, name), names, all);
+        consumers = new CountersByName("consumer ", name -> new SeriesCounters(Series.CONSUMER, name), names, all);
+        listeners = new CountersByName("listener ", name -> new SeriesCounters(Series.LISTENER, name), names, all);
         calls = new CountersByName("", name -> pair(Series.GRPC_METHOD, name, '/'), methods, all);
         operations = new CountersByName("operation ", name -> pair(Series.GRAPHQL_OPERATION, name, ' '), methods, all);
         CardinalityLimit few = new CardinalityLimit(MAX_PROBLEMS);
-        problems = new CountersByName("", type -> new Tally(Series.PROBLEM, type), few, all);
+        problems = new CountersByName("", type -> new SeriesCounters(Series.PROBLEM, type), few, all);
         CardinalityLimit own = new CardinalityLimit(Integer.MAX_VALUE); // built-in labels are few
-        denials = new CountersByName("", reason -> new Tally(Series.DENIAL, reason), own, all);
-        codings = new CountersByName("", coding -> new Tally(Series.CODING, coding), own, all);
-        undeclared = register(new Tally(Series.CONSUMER, UNDECLARED));
-        loop = register(new Tally(Series.LOOP));
+        denials = new CountersByName("", reason -> new SeriesCounters(Series.DENIAL, reason), own, all);
+        codings = new CountersByName("", coding -> new SeriesCounters(Series.CODING, coding), own, all);
+        undeclared = register(new SeriesCounters(Series.CONSUMER, UNDECLARED));
+        loop = register(new SeriesCounters(Series.LOOP));
     }
 
     /** Splits {@code package.Service/Method} or {@code query Orders}. Without a separator the first part is empty. */
-    private static Tally pair(Series series, String name, char between) {
+    private static SeriesCounters pair(Series series, String name, char between) {
         int at = name.indexOf(between);
-        return new Tally(series, name.substring(0, Math.max(0, at)), name.substring(at + 1));
+        return new SeriesCounters(series, name.substring(0, Math.max(0, at)), name.substring(at + 1));
     }
 
-    private Tally register(Tally tally) {
+    private SeriesCounters register(SeriesCounters tally) {
         all.add(tally);
         return tally;
     }
@@ -184,13 +184,13 @@ final class LoopRecorder implements TrafficRecorder {
 
     @SuppressWarnings({"ReferenceEquality", "StringEquality"
     }) // identity check: comparing names would cost more than counting
-    private Tally route(@Nullable RoutePlan plan) {
+    private SeriesCounters route(@Nullable RoutePlan plan) {
         if (plan == null) {
             return routesByName.of(NONE);
         }
         int id = plan.id();
         if (id < plans.length && plans[id] == plan.name()) {
-            Tally known = routes[id];
+            SeriesCounters known = routes[id];
             if (known != null) {
                 return known;
             }
@@ -198,23 +198,23 @@ final class LoopRecorder implements TrafficRecorder {
         return learn(plan);
     }
 
-    private Tally learn(RoutePlan plan) {
+    private SeriesCounters learn(RoutePlan plan) {
         int id = plan.id();
         if (id >= plans.length) {
             int length = Math.max(id + 1, plans.length * 2);
             plans = Arrays.copyOf(plans, length);
             routes = Arrays.copyOf(routes, length);
         }
-        Tally tally = routesByName.of(plan.name());
+        SeriesCounters tally = routesByName.of(plan.name());
         plans[id] = plan.name();
         routes[id] = tally;
         return tally;
     }
 
-    private Tally endpoint(EndpointPlan plan) {
+    private SeriesCounters endpoint(EndpointPlan plan) {
         int slot = plan.status().slot();
         if (slot < endpoints.length) {
-            Tally known = endpoints[slot];
+            SeriesCounters known = endpoints[slot];
             if (known != null) {
                 return known;
             }
@@ -224,8 +224,8 @@ final class LoopRecorder implements TrafficRecorder {
         boolean own = names.admits("endpoint " + plan.upstream() + '/' + plan.id());
         String upstream = own ? plan.upstream() : CardinalityLimit.OTHER;
         String endpoint = own ? plan.id() : CardinalityLimit.OTHER;
-        Tally tally = endpointsByName.computeIfAbsent(
-                upstream + '/' + endpoint, key -> register(new Tally(Series.ENDPOINT, upstream, endpoint)));
+        SeriesCounters tally = endpointsByName.computeIfAbsent(
+                upstream + '/' + endpoint, key -> register(new SeriesCounters(Series.ENDPOINT, upstream, endpoint)));
         endpoints[slot] = tally;
         return tally;
     }
@@ -238,14 +238,14 @@ final class LoopRecorder implements TrafficRecorder {
 
     @Override
     public void tunnelMoved(RoutePlan route, long fromClient, long toClient) {
-        Tally tally = tunnels.of(route.name());
+        SeriesCounters tally = tunnels.of(route.name());
         tally.add(Metric.TUNNEL_IN, fromClient);
         tally.add(Metric.TUNNEL_OUT, toClient);
     }
 
     @Override
     public void tunnelEnded(RoutePlan route, long nanos) {
-        Tally tally = tunnels.of(route.name());
+        SeriesCounters tally = tunnels.of(route.name());
         tally.add(Metric.TUNNEL_TIME, nanos / NANOS_PER_MILLI);
         tally.change(Metric.TUNNELS, false);
     }
@@ -307,7 +307,7 @@ final class LoopRecorder implements TrafficRecorder {
     @Override
     public void tcpEnded(TcpRecord record) {
         UpstreamPlan upstream = record.upstream();
-        Tally tally = tcp(record.listener(), upstream == null ? NONE : upstream.name()).tally;
+        SeriesCounters tally = tcp(record.listener(), upstream == null ? NONE : upstream.name()).tally;
         tally.add(Metric.TCP_RETRIES, record.retries());
         tally.add(Metric.TCP_ENDED, record.end());
         EndpointPlan endpoint = record.endpoint();
@@ -328,41 +328,42 @@ final class LoopRecorder implements TrafficRecorder {
         if (!listener.equals(CardinalityLimit.OTHER) && !names.admits("tcp " + listener + '/' + upstream)) {
             return tcp(CardinalityLimit.OTHER, CardinalityLimit.OTHER);
         }
-        Meter made = new Meter(register(new Tally(Series.TCP, listener, upstream)));
+        Meter made = new Meter(register(new SeriesCounters(Series.TCP, listener, upstream)));
         tcp.computeIfAbsent(listener, any -> new HashMap<>()).put(upstream, made);
         return made;
     }
 
     /** One loop's counters by name. Names beyond the cardinality limit share {@link CardinalityLimit#OTHER}. */
     private static final class CountersByName {
-        private final Map<String, Tally> byName = new HashMap<>();
+        private final Map<String, SeriesCounters> byName = new HashMap<>();
         private final String kind;
-        private final Function<String, Tally> make;
+        private final Function<String, SeriesCounters> make;
         private final CardinalityLimit names;
-        private final Queue<Tally> all;
+        private final Queue<SeriesCounters> all;
 
         /**
          * @param kind a namespace prefix, e.g. {@code "route "}
          * @param names the cardinality limit
          * @param all passes new counters to the collector
          */
-        CountersByName(String kind, Function<String, Tally> make, CardinalityLimit names, Queue<Tally> all) {
+        CountersByName(
+                String kind, Function<String, SeriesCounters> make, CardinalityLimit names, Queue<SeriesCounters> all) {
             this.kind = kind;
             this.make = make;
             this.names = names;
             this.all = all;
         }
 
-        Tally of(String name) {
-            Tally known = byName.get(name);
+        SeriesCounters of(String name) {
+            SeriesCounters known = byName.get(name);
             return known != null ? known : learn(name);
         }
 
-        private Tally learn(String name) {
+        private SeriesCounters learn(String name) {
             if (!name.equals(CardinalityLimit.OTHER) && !names.admits(kind + name)) {
                 return of(CardinalityLimit.OTHER);
             }
-            Tally tally = make.apply(name);
+            SeriesCounters tally = make.apply(name);
             all.add(tally);
             byName.put(name, tally);
             return tally;

@@ -2,7 +2,7 @@ package io.weir.node.telemetry;
 
 import io.weir.config.model.EnumNames;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.telemetry.Tally.PaddedCounters;
+import io.weir.node.telemetry.SeriesCounters.PaddedCounters;
 import io.weir.protocol.grpc.GrpcCode;
 import java.util.Arrays;
 import java.util.function.ToLongFunction;

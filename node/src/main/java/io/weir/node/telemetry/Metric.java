@@ -13,7 +13,7 @@ import static io.weir.node.telemetry.Measure.upstreamStatuses;
 import io.weir.node.state.TcpRecord.TcpCloseReason;
 import io.weir.node.state.TrafficRecorder.ConnectionRefusal;
 import io.weir.node.state.TrafficRecorder.TlsHandshakeOutcome;
-import io.weir.node.telemetry.Tally.Series;
+import io.weir.node.telemetry.SeriesCounters.Series;
 import kamon.metric.MeasurementUnit;
 import org.jspecify.annotations.Nullable;
 

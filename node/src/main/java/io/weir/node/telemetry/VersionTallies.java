@@ -2,7 +2,7 @@ package io.weir.node.telemetry;
 
 import io.netty.util.collection.LongObjectHashMap;
 import io.weir.node.state.ExchangeRecord;
-import io.weir.node.telemetry.Tally.PaddedCounters;
+import io.weir.node.telemetry.SeriesCounters.PaddedCounters;
 import io.weir.node.telemetry.VersionBook.ClientNetwork;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.RequestHead;
@@ -20,14 +20,14 @@ final class VersionTallies {
     private final String version;
     private final VersionBook book;
     private final VersionBook.Page page;
-    private final Queue<Tally> all;
+    private final Queue<SeriesCounters> all;
     private final Map<String, CallerCounter> consumers = new HashMap<>();
     private final LongObjectHashMap<CallerCounter> networks = new LongObjectHashMap<>();
     private @Nullable CallerCounter otherConsumers;
     private @Nullable CallerCounter otherNetworks;
 
     /** @param name {@code api/version} */
-    VersionTallies(String api, String version, String name, VersionBook book, Queue<Tally> all) {
+    VersionTallies(String api, String version, String name, VersionBook book, Queue<SeriesCounters> all) {
         this.api = api;
         this.version = version;
         this.book = book;
@@ -79,7 +79,7 @@ final class VersionTallies {
     }
 
     private CallerCounter tally(String label, CallerStats caller) {
-        Tally metrics = new Tally(Tally.Series.VERSION_CALLER, api, version, label);
+        SeriesCounters metrics = new SeriesCounters(SeriesCounters.Series.VERSION_CALLER, api, version, label);
         CallerCounter tally = new CallerCounter(metrics, new PaddedCounters(1));
         book.read(tally, caller);
         all.add(metrics);
@@ -87,7 +87,7 @@ final class VersionTallies {
     }
 
     /** One caller's requests to one version on one loop, counted separately for metrics and the {@link VersionBook}. */
-    record CallerCounter(Tally metrics, PaddedCounters book) {
+    record CallerCounter(SeriesCounters metrics, PaddedCounters book) {
         void add() {
             metrics.add(Metric.VERSION_REQUESTS, 1);
             book.add(0, 1);

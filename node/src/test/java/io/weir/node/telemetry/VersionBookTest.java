@@ -21,7 +21,7 @@ class VersionBookTest {
 
     private Instant now = BEGIN;
     private final VersionBook book = new VersionBook(() -> now);
-    private final Queue<Tally> all = new ArrayDeque<>();
+    private final Queue<SeriesCounters> all = new ArrayDeque<>();
     private final LoopRecorder loop = loop();
     private final LoopRecorder other = loop();
 

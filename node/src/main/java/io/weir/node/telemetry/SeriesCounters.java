@@ -8,7 +8,7 @@ import kamon.tag.TagSet;
 
 /** One loop's counters for one tag set. The loop adds; the collector transfers them to the instruments. */
 @SuppressWarnings("EnumOrdinal") // ordinals index in-memory counters only
-final class Tally {
+final class SeriesCounters {
     /** The subjects of metrics, with their tag names. */
     enum Series {
         /** The loop itself: untagged and present from startup. */
@@ -56,7 +56,7 @@ final class Tally {
     private final PaddedCounters counts;
 
     /** @param values of the series' tags */
-    Tally(Series series, String... values) {
+    SeriesCounters(Series series, String... values) {
         this.series = series;
         metrics = Arrays.stream(ALL).filter(metric -> metric.series == series).toArray(Metric[]::new);
         Metric[] counted = Arrays.stream(metrics)
