@@ -5,7 +5,7 @@ import io.weir.node.state.TrafficDesk.VersionCallers.Caller;
 import java.time.Instant;
 import java.util.Arrays;
 
-/** Request counts for one caller of a version. Guarded by its {@link VersionBook}. */
+/** Request counts for one caller of a version. Guarded by its {@link VersionCallerTracker}. */
 final class CallerStats {
     private static final long STEP_MILLIS = 5 * 60_000L;
     private static final int STEPS_AN_HOUR = 12;

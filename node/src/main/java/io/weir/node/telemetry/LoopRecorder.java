@@ -39,7 +39,7 @@ final class LoopRecorder implements TrafficRecorder {
 
     private final CardinalityLimit names;
     private final Queue<SeriesCounters> all;
-    private final VersionBook book;
+    private final VersionCallerTracker book;
     private final AccessLog.@Nullable ForLoop log;
 
     /** Names only, since a plan would keep its whole revision in memory. */
@@ -89,7 +89,7 @@ final class LoopRecorder implements TrafficRecorder {
     LoopRecorder(
             CardinalityLimit names,
             CardinalityLimit methods,
-            VersionBook book,
+            VersionCallerTracker book,
             Queue<SeriesCounters> all,
             AccessLog.@Nullable ForLoop log) {
         this.names = names;

@@ -46,7 +46,7 @@ public final class Telemetry implements TrafficRecorder.Factory, AutoCloseable {
 
     private final CardinalityLimit names = new CardinalityLimit(MAX_NAMES);
     private final CardinalityLimit methods = new CardinalityLimit(MAX_METHODS);
-    private final VersionBook versions = new VersionBook(InstantSource.system());
+    private final VersionCallerTracker versions = new VersionCallerTracker(InstantSource.system());
     private final Queue<SeriesCounters> tallies = new ConcurrentLinkedQueue<>();
     private final CopyOnWriteArrayList<MetricSource> sources = new CopyOnWriteArrayList<>();
     private @Nullable Instruments instruments;

@@ -3,7 +3,7 @@ package io.weir.node.telemetry;
 import io.netty.util.collection.LongObjectHashMap;
 import io.weir.node.state.ExchangeRecord;
 import io.weir.node.telemetry.SeriesCounters.PaddedCounters;
-import io.weir.node.telemetry.VersionBook.ClientNetwork;
+import io.weir.node.telemetry.VersionCallerTracker.ClientNetwork;
 import io.weir.policy.api.ConsumerPlan;
 import io.weir.protocol.http.RequestHead;
 import java.util.HashMap;
@@ -18,8 +18,8 @@ final class VersionTallies {
 
     private final String api;
     private final String version;
-    private final VersionBook book;
-    private final VersionBook.Page page;
+    private final VersionCallerTracker book;
+    private final VersionCallerTracker.Page page;
     private final Queue<SeriesCounters> all;
     private final Map<String, CallerCounter> consumers = new HashMap<>();
     private final LongObjectHashMap<CallerCounter> networks = new LongObjectHashMap<>();
@@ -27,7 +27,7 @@ final class VersionTallies {
     private @Nullable CallerCounter otherNetworks;
 
     /** @param name {@code api/version} */
-    VersionTallies(String api, String version, String name, VersionBook book, Queue<SeriesCounters> all) {
+    VersionTallies(String api, String version, String name, VersionCallerTracker book, Queue<SeriesCounters> all) {
         this.api = api;
         this.version = version;
         this.book = book;
@@ -86,14 +86,14 @@ final class VersionTallies {
         return tally;
     }
 
-    /** One caller's requests to one version on one loop, counted separately for metrics and the {@link VersionBook}. */
+    /** One caller's requests to one version on one loop, counted separately for metrics and the {@link VersionCallerTracker}. */
     record CallerCounter(SeriesCounters metrics, PaddedCounters book) {
         void add() {
             metrics.add(Metric.VERSION_REQUESTS, 1);
             book.add(0, 1);
         }
 
-        /** The count since the last call. Only for the {@link VersionBook}. */
+        /** The count since the last call. Only for the {@link VersionCallerTracker}. */
         long take() {
             return book.take(0);
         }

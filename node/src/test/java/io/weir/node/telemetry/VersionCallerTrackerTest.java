@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class VersionBookTest {
+class VersionCallerTrackerTest {
     private static final Instant BEGIN = Instant.parse("2026-11-25T10:02:00Z");
 
     private Instant now = BEGIN;
-    private final VersionBook book = new VersionBook(() -> now);
+    private final VersionCallerTracker book = new VersionCallerTracker(() -> now);
     private final Queue<SeriesCounters> all = new ArrayDeque<>();
     private final LoopRecorder loop = loop();
     private final LoopRecorder other = loop();
@@ -99,7 +99,7 @@ class VersionBookTest {
 
         List<Caller> callers = book.callers();
 
-        assertThat(callers).hasSize(2 * VersionBook.MAX_OF_A_KIND + 2);
+        assertThat(callers).hasSize(2 * VersionCallerTracker.MAX_OF_A_KIND + 2);
         assertThat(callers.stream().mapToLong(Caller::total).sum()).isEqualTo(6_001);
         assertThat(callers).extracting(Caller::name).contains("acme");
         assertThat(callers).contains(new Caller("shop/v1", Kind.OTHER, "networks", 4_700, 4_700, 4_700, now));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * are read every few seconds. Callers are limited per kind and version, and the excess shares one entry, so that many
  * networks cannot displace consumers, nor one version another. Thread-safe; loops never wait on a long-held lock.
  */
-final class VersionBook implements VersionCallers {
+final class VersionCallerTracker implements VersionCallers {
     static final int MAX_OF_A_KIND = 300;
     static final int MAX = 10_000;
     static final int MAX_TOLD = 1_000;
@@ -36,7 +36,7 @@ final class VersionBook implements VersionCallers {
 
     private record Entry(CallerCounter tally, CallerStats caller) {}
 
-    VersionBook(InstantSource clock) {
+    VersionCallerTracker(InstantSource clock) {
         this.clock = clock;
         this.since = clock.instant();
     }
