@@ -48,7 +48,7 @@ final class LoopRecorder implements TrafficRecorder {
     private @Nullable SeriesCounters[] routes = new SeriesCounters[64];
     private @Nullable SeriesCounters[] endpoints = new SeriesCounters[64];
     private final Map<String, SeriesCounters> endpointsByName = new HashMap<>();
-    private final Map<String, VersionTallies> versions = new HashMap<>();
+    private final Map<String, VersionCounters> versions = new HashMap<>();
     private final Map<String, Map<String, Meter>> tcp = new HashMap<>();
     private final CountersByName routesByName;
     private final CountersByName tunnels;
@@ -161,13 +161,13 @@ final class LoopRecorder implements TrafficRecorder {
         }
     }
 
-    private VersionTallies version(RoutePlan plan, String version) {
-        VersionTallies known = versions.get(plan.name());
+    private VersionCounters version(RoutePlan plan, String version) {
+        VersionCounters known = versions.get(plan.name());
         if (known != null) {
             return known;
         }
         String api = plan.api();
-        VersionTallies made = new VersionTallies(api == null ? "" : api, version, plan.name(), book, all);
+        VersionCounters made = new VersionCounters(api == null ? "" : api, version, plan.name(), book, all);
         versions.put(plan.name(), made);
         return made;
     }

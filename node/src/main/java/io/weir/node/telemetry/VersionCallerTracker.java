@@ -1,7 +1,7 @@
 package io.weir.node.telemetry;
 
 import io.weir.node.state.TrafficDesk.VersionCallers;
-import io.weir.node.telemetry.VersionTallies.CallerCounter;
+import io.weir.node.telemetry.VersionCounters.CallerCounter;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;

@@ -12,7 +12,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** One loop's caller counts for one version. */
-final class VersionTallies {
+final class VersionCounters {
     private static final String UNDECLARED = "(undeclared)";
     private static final String UNKNOWN = "(unknown)";
 
@@ -27,7 +27,7 @@ final class VersionTallies {
     private @Nullable CallerCounter otherNetworks;
 
     /** @param name {@code api/version} */
-    VersionTallies(String api, String version, String name, VersionCallerTracker book, Queue<SeriesCounters> all) {
+    VersionCounters(String api, String version, String name, VersionCallerTracker book, Queue<SeriesCounters> all) {
         this.api = api;
         this.version = version;
         this.book = book;
