@@ -10,8 +10,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Which package may use which: {@code docs/architecture.md}, "Packages". */
-@AnalyzeClasses(packages = "io.weir", importOptions = HouseRulesTest.MainClasses.class)
-final class HouseRulesTest {
+@AnalyzeClasses(packages = "io.weir", importOptions = ArchitectureTest.MainClasses.class)
+final class ArchitectureTest {
     private static final String NODE = "io.weir.node.";
     private static final String DECIDE = NODE + "decide..";
     private static final String STATE = NODE + "state..";
