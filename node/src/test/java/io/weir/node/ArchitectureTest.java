@@ -40,7 +40,7 @@ final class ArchitectureTest {
             .resideInAPackage("io.weir.node..");
 
     @ArchTest
-    static final ArchRule decisionsSeeNoOtherRoom = noClasses()
+    static final ArchRule decisionsUseNoOtherPackage = noClasses()
             .that()
             .resideInAPackage(DECIDE)
             .should()
@@ -171,7 +171,7 @@ final class ArchitectureTest {
             .callMethod(Math.class, "random");
 
     @ArchTest
-    static final ArchRule everybodyLivesInARoom = classes()
+    static final ArchRule everyClassIsInAKnownPackage = classes()
             .that()
             .resideInAPackage("io.weir.node..")
             .should()
