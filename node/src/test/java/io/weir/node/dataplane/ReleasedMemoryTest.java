@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Exchanges are used again, maybe much later: what they had for a client does not wait for that. */
 @ExtendWith(NoLeaks.class)
-final class LetGoTest {
+final class ReleasedMemoryTest {
     private static final byte[] HEAD =
             "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final String DOCUMENT =
