@@ -93,7 +93,7 @@ public final class AdaptationChain {
      *
      * @param operations {@link AdaptedMessage#operations} of the request
      */
-    public boolean readsAnswer(List<VersionOperation> operations, int status) {
+    public boolean readsResponse(List<VersionOperation> operations, int status) {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             VersionOperation operation = operations.get(i);
@@ -127,7 +127,7 @@ public final class AdaptationChain {
     }
 
     /** Converts a response from the last version to the first. */
-    public void answer(AdaptedMessage message) throws AdaptationException {
+    public void response(AdaptedMessage message) throws AdaptationException {
         for (int i = steps.size() - 1; i >= 0; i--) {
             Step step = steps.get(i);
             for (GuardedRule rule : step.answer(message.status())) {

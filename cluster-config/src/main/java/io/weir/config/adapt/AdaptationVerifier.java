@@ -41,7 +41,7 @@ public final class AdaptationVerifier {
             VersionOperation operation =
                     VersionOperation.of(example.method(), example.path().equals("/") ? "" : example.path());
             AdaptedMessage message =
-                    example.isRequest() ? request(operation, body) : answer(operation, example.status(), body);
+                    example.isRequest() ? request(operation, body) : response(operation, example.status(), body);
             return Difference.of(JsonBody.constant(example.becomes()), message.body())
                     .map(difference -> "does not match the result: " + difference);
         } catch (AdaptationException e) {
@@ -72,8 +72,8 @@ public final class AdaptationVerifier {
         try {
             AdaptedMessage request = request(POST, there);
             JsonNode sent = request.body();
-            AdaptedMessage answer = answer(POST, OK, sent == null ? there : sent);
-            return Difference.of(body, answer.body());
+            AdaptedMessage response = response(POST, OK, sent == null ? there : sent);
+            return Difference.of(body, response.body());
         } catch (AdaptationException e) {
             return Optional.of(e.reason());
         }
@@ -85,9 +85,9 @@ public final class AdaptationVerifier {
         return message;
     }
 
-    private AdaptedMessage answer(VersionOperation operation, int status, JsonNode body) throws AdaptationException {
-        AdaptedMessage message = AdaptedMessage.answer(List.of(operation), status, name -> null, body);
-        chain.answer(message);
+    private AdaptedMessage response(VersionOperation operation, int status, JsonNode body) throws AdaptationException {
+        AdaptedMessage message = AdaptedMessage.response(List.of(operation), status, name -> null, body);
+        chain.response(message);
         return message;
     }
 

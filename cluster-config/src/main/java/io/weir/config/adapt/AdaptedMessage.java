@@ -85,7 +85,7 @@ public final class AdaptedMessage {
      *
      * @param operations {@link #operations} of the request
      */
-    public static AdaptedMessage answer(
+    public static AdaptedMessage response(
             List<VersionOperation> operations,
             int status,
             Function<String, @Nullable String> fields,

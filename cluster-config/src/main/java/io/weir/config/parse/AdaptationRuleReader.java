@@ -24,7 +24,7 @@ final class AdaptationRuleReader {
             "one of rename, move, copy, default, set, compute, drop, convert, map, path (requests), status (responses)";
     private static final String WHEN = "a mapping such as { methods: [POST], path: \"/{id}\" }";
     private static final String PLACE = "a JSON Pointer, or header:NAME, query:NAME, path:PARAMETER";
-    private static final String ANSWER_PLACE = "a JSON Pointer, or header:NAME";
+    private static final String RESPONSE_PLACE = "a JSON Pointer, or header:NAME";
     private static final String STATUS = "a status from 200 to 599 that is not 206, 304";
     private static final ValuePlace NOWHERE = new ValuePlace(ValuePlace.Kind.BODY, "/");
 
@@ -167,7 +167,7 @@ final class AdaptationRuleReader {
         if (!fields.has("drop")) {
             return Optional.empty();
         }
-        String expected = side == Side.REQUEST ? PLACE : ANSWER_PLACE;
+        String expected = side == Side.REQUEST ? PLACE : RESPONSE_PLACE;
         List<ValuePlace> places = fields.oneOrMore("drop", expected, text -> ValuePlace.of(text)
                 .filter(place -> !place.name().isEmpty()));
         places.forEach(place -> check(fields, "drop", place));
@@ -254,7 +254,7 @@ final class AdaptationRuleReader {
     }
 
     private ValuePlace place(MappingReader of, String field) {
-        ValuePlace place = of.required(field, ValuePlace::of, side == Side.REQUEST ? PLACE : ANSWER_PLACE, NOWHERE);
+        ValuePlace place = of.required(field, ValuePlace::of, side == Side.REQUEST ? PLACE : RESPONSE_PLACE, NOWHERE);
         check(of, field, place);
         return place;
     }
@@ -270,7 +270,7 @@ final class AdaptationRuleReader {
             }
             default -> {
                 if (side == Side.ANSWER) {
-                    of.mistake(field, "a response has no " + place, ANSWER_PLACE);
+                    of.mistake(field, "a response has no " + place, RESPONSE_PLACE);
                 }
             }
         }

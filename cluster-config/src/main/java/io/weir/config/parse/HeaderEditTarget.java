@@ -54,7 +54,7 @@ public enum HeaderEditTarget {
         } else if (name.equals("x-request-id")) {
             return refused("identifies the request in the gateway's log; it cannot be edited", "another header");
         }
-        return this == REQUEST ? ofRequest(how, name) : ofAnswer(name);
+        return this == REQUEST ? ofRequest(how, name) : ofResponse(name);
     }
 
     private static Optional<Refusal> ofRequest(EditKind how, String name) {
@@ -68,7 +68,7 @@ public enum HeaderEditTarget {
         return Optional.empty();
     }
 
-    private Optional<Refusal> ofAnswer(String name) {
+    private Optional<Refusal> ofResponse(String name) {
         if (name.equals("date")) {
             return refused("is the time of the response; it cannot be edited", "another header");
         } else if (name.equals("via") && this == BACKENDS_ANSWER) {

@@ -36,7 +36,7 @@ public final class RewriteReader {
         RequestEdits request = fields.child("request", "a mapping with method, path, query and headers")
                 .map(RewriteReader::request)
                 .orElse(RequestEdits.NONE);
-        RewritePolicy policy = new RewritePolicy(name, request, answers(fields));
+        RewritePolicy policy = new RewritePolicy(name, request, responses(fields));
         if (!fields.has("request") && !fields.has("response")) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "request or response");
         }
@@ -92,25 +92,26 @@ public final class RewriteReader {
     }
 
     /** One mapping, or a list of them. */
-    private static List<AnswerEdits> answers(MappingReader fields) {
+    private static List<AnswerEdits> responses(MappingReader fields) {
         if (fields.tree("response") instanceof SyntaxNode.Sequence) {
             if (fields.isEmptyList("response")) {
                 fields.mistake("response", "is empty", "at least one rule");
             }
             return fields.items("response", "mappings with when, status and headers", (item, at) -> {
-                return answer(MappingReader.of(fields.reading(), item, at, "a mapping with when, status and headers"));
+                return response(
+                        MappingReader.of(fields.reading(), item, at, "a mapping with when, status and headers"));
             });
         }
         return fields.child("response", "a mapping, or a list of them, with when, status and headers")
-                .map(one -> List.of(answer(one)))
+                .map(one -> List.of(response(one)))
                 .orElse(List.of());
     }
 
-    private static AnswerEdits answer(MappingReader fields) {
+    private static AnswerEdits response(MappingReader fields) {
         List<Statuses> when =
                 fields.child("when", WHEN).map(RewriteReader::when).orElse(List.of());
         Optional<Integer> status = fields.value("status", RewriteReader::status, STATUS);
-        TemplateEdits headers = TemplateEditsReader.answerFields(fields);
+        TemplateEdits headers = TemplateEditsReader.responseFields(fields);
         fields.reserved("body").end();
         if (!fields.has("status") && !fields.has("headers")) {
             fields.mistakes().add(fields.place(), "rewrites nothing", "status or headers");
@@ -159,7 +160,7 @@ public final class RewriteReader {
             return read(parent, "headers", HeaderEditTarget.REQUEST);
         }
 
-        static TemplateEdits answerFields(MappingReader parent) {
+        static TemplateEdits responseFields(MappingReader parent) {
             return read(parent, "headers", HeaderEditTarget.BACKENDS_ANSWER);
         }
 

@@ -18,21 +18,21 @@ public final class TemplateReader {
     private final Mistakes mistakes;
     private final ConfigLocation place;
     private final String text;
-    private final boolean ofAnswer;
+    private final boolean ofResponse;
     private final List<Template.Part> parts = new ArrayList<>();
     private final StringBuilder plain = new StringBuilder();
     private boolean bad;
 
-    private TemplateReader(Mistakes mistakes, ConfigLocation place, String text, boolean ofAnswer) {
+    private TemplateReader(Mistakes mistakes, ConfigLocation place, String text, boolean ofResponse) {
         this.mistakes = mistakes;
         this.place = place;
         this.text = text;
-        this.ofAnswer = ofAnswer;
+        this.ofResponse = ofResponse;
     }
 
-    /** @param ofAnswer whether response variables are available */
-    public static Optional<Template> read(Mistakes mistakes, ConfigLocation place, String text, boolean ofAnswer) {
-        TemplateReader reader = new TemplateReader(mistakes, place, text, ofAnswer);
+    /** @param ofResponse whether response variables are available */
+    public static Optional<Template> read(Mistakes mistakes, ConfigLocation place, String text, boolean ofResponse) {
+        TemplateReader reader = new TemplateReader(mistakes, place, text, ofResponse);
         reader.read();
         return reader.bad ? Optional.empty() : Optional.of(new Template(reader.parts));
     }
@@ -80,7 +80,7 @@ public final class TemplateReader {
             mistake("has an unknown variable {" + word + "}" + suggestion(word), expected());
         } else if (isOfCookies(variable.get())) {
             mistake("uses {" + word + "}, which contains the gateway's own cookies", "another header");
-        } else if (variable.get().kind().requiresResponse() && !ofAnswer) {
+        } else if (variable.get().kind().requiresResponse() && !ofResponse) {
             mistake("uses {" + word + "} before there is a response", "variables of the request");
         } else {
             endText();
@@ -108,7 +108,7 @@ public final class TemplateReader {
 
     private List<Variable.Kind> kinds() {
         return Arrays.stream(Variable.Kind.values())
-                .filter(kind -> ofAnswer || !kind.requiresResponse())
+                .filter(kind -> ofResponse || !kind.requiresResponse())
                 .toList();
     }
 

@@ -46,10 +46,10 @@ final class RandomReturnsTest {
             AdaptedMessage request =
                     AdaptedMessage.request(VersionOperation.of("POST", ""), "", name -> null, body.deepCopy(), false);
             chain.request(request);
-            AdaptedMessage answer =
-                    AdaptedMessage.answer(List.of(VersionOperation.of("GET", "")), 200, name -> null, request.body());
-            chain.answer(answer);
-            assertThat(answer.body()).as("seed %s: %s", seed, there).isEqualTo(body);
+            AdaptedMessage response =
+                    AdaptedMessage.response(List.of(VersionOperation.of("GET", "")), 200, name -> null, request.body());
+            chain.response(response);
+            assertThat(response.body()).as("seed %s: %s", seed, there).isEqualTo(body);
             assertThat(new AdaptationVerifier(adaptation).checkRoundTrip())
                     .as("seed %s", seed)
                     .isEmpty();

@@ -215,8 +215,8 @@ final class RulesTest {
                 adaptation("[]", "[ { rename: { from: /c, to: /b } }, { status: { 201: 202 } } ]")));
         VersionOperation get = VersionOperation.of("GET", "");
         AdaptedMessage message =
-                AdaptedMessage.answer(List.of(get, get), 201, name -> null, JsonBody.constant("{\"c\":1}"));
-        chain.answer(message);
+                AdaptedMessage.response(List.of(get, get), 201, name -> null, JsonBody.constant("{\"c\":1}"));
+        chain.response(message);
         assertThat(message.status()).isEqualTo(200);
         assertThat(String.valueOf(message.body())).isEqualTo("{\"a\":1}");
     }

@@ -91,17 +91,17 @@ final class AdminAuthenticator {
         }
         return holder.isPresent()
                 ? CompletableFuture.completedFuture(holder.get())
-                : issuer.holder(secret).thenApply(answer -> issued(answer, key, textOf(request), attempt));
+                : issuer.holder(secret).thenApply(response -> issued(response, key, textOf(request), attempt));
     }
 
-    private AdminCaller issued(AdminIssuer.Result answer, String key, String address, AuditEventBuilder attempt) {
-        if (answer instanceof AdminIssuer.Result.Holder holder) {
+    private AdminCaller issued(AdminIssuer.Result response, String key, String address, AuditEventBuilder attempt) {
+        if (response instanceof AdminIssuer.Result.Holder holder) {
             return new AdminCaller(OIDC_PREFIX + holder.name(), holder.role(), address);
         }
-        if (answer instanceof AdminIssuer.Result.Unknown) {
+        if (response instanceof AdminIssuer.Result.Unknown) {
             throw Errors.issuerUnavailable();
         }
-        if (answer instanceof AdminIssuer.Result.NoRole holder) {
+        if (response instanceof AdminIssuer.Result.NoRole holder) {
             attempt.from(OIDC_PREFIX + holder.name());
             attempt.markAudited();
             throw Errors.noRole(OIDC_PREFIX + holder.name());

@@ -62,16 +62,16 @@ final class AdminLoginLimiter {
 
     void recordFailure(String key, long nowNanos) {
         byte[] bytes = HexFormat.of().parseHex(key);
-        LimitStatus answer = new LimitStatus();
-        Limiter.Admission admission = limiter.admit(bytes, 0, bytes.length, nowNanos, answer);
+        LimitStatus response = new LimitStatus();
+        Limiter.Admission admission = limiter.admit(bytes, 0, bytes.length, nowNanos, response);
         if (admission == Limiter.Admission.WAIT) {
             limiter.await(bytes, 0, bytes.length, executor, (later, said) -> decided(key, later, said));
         } else {
-            decided(key, admission, answer);
+            decided(key, admission, response);
         }
     }
 
-    private void decided(String key, Limiter.Admission admission, LimitStatus answer) {
+    private void decided(String key, Limiter.Admission admission, LimitStatus response) {
         if (admission != Limiter.Admission.DENIED) {
             return;
         }
@@ -80,7 +80,7 @@ final class AdminLoginLimiter {
             untilNanos.values().removeIf(until -> until - now <= 0);
         }
         if (untilNanos.size() < MAX_ADDRESSES) {
-            untilNanos.put(key, now + Math.max(MIN_NANOS, answer.resetNanos()));
+            untilNanos.put(key, now + Math.max(MIN_NANOS, response.resetNanos()));
         }
     }
 }

@@ -48,9 +48,9 @@ final class AdminRequestHandler {
         AuditEventBuilder attempt = new AuditEventBuilder(
                 request.method().value(), resourceOf(request), AdminAuthenticator.textOf(request), liveRevision());
         return begin(request, attempt)
-                .handle((answer, failure) -> answer == null ? errorResponse(request, failure, attempt) : answer)
-                .thenCompose(answer ->
-                        attempt.isAudited() ? audit(attempt, answer) : CompletableFuture.completedFuture(answer));
+                .handle((response, failure) -> response == null ? errorResponse(request, failure, attempt) : response)
+                .thenCompose(response ->
+                        attempt.isAudited() ? audit(attempt, response) : CompletableFuture.completedFuture(response));
     }
 
     private CompletionStage<HttpResponse> begin(HttpRequest request, AuditEventBuilder attempt) {
@@ -115,8 +115,8 @@ final class AdminRequestHandler {
         return resource.handler().handle(new AdminRequest(request, found.path(), caller, attempt));
     }
 
-    private CompletionStage<HttpResponse> audit(AuditEventBuilder attempt, HttpResponse answer) {
-        AuditLog.Event event = attempt.event(answer.status().intValue(), liveRevision());
+    private CompletionStage<HttpResponse> audit(AuditEventBuilder attempt, HttpResponse response) {
+        AuditLog.Event event = attempt.event(response.status().intValue(), liveRevision());
         // Every node logs a new revision separately; dry runs are not logged.
         boolean isRevision = event.resource().startsWith("/v1/config") && event.outcome() < 400;
         if (!event.who().isEmpty() && !isRevision) {
@@ -128,8 +128,9 @@ final class AdminRequestHandler {
                     (event.outcome() + " " + event.problem()).strip());
         }
         return ports.audit().append(event).thenApply(noted -> {
-            HttpResponse named =
-                    noted.id().isEmpty() ? answer : answer.addHeader(AdminResponses.header("Weir-Audit", noted.id()));
+            HttpResponse named = noted.id().isEmpty()
+                    ? response
+                    : response.addHeader(AdminResponses.header("Weir-Audit", noted.id()));
             // The action has taken effect, so only report that its audit entry is not replicated yet.
             return noted.replicated()
                     ? named

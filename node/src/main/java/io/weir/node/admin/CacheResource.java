@@ -82,7 +82,7 @@ final class CacheResource {
         }
         String kind = EnumNames.of(purge.kind());
         call.attempt().changed(List.of("cache: purged " + (kind + " " + purge.value()).strip()));
-        return desk.purge(purge).thenApply(CacheResource::answer);
+        return desk.purge(purge).thenApply(CacheResource::response);
     }
 
     private static Purge purgeOf(AdminRequest call) {
@@ -115,7 +115,7 @@ final class CacheResource {
         return tag;
     }
 
-    private static HttpResponse answer(PurgeDesk.Purged purged) {
+    private static HttpResponse response(PurgeDesk.Purged purged) {
         if (!purged.spread().stored()) {
             throw AdminException.notStored();
         }

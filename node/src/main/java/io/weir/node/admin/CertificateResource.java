@@ -54,21 +54,21 @@ final class CertificateResource {
         String name = CertificateForm.name(call);
         return CertificateBody.read(call, system)
                 .thenCompose(body -> desk.upload(name, body.chain(), body.key(), body.ocsp()))
-                .thenApply(outcome -> answer(call, name, "uploaded certificate " + name + ": kept", outcome));
+                .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": kept", outcome));
     }
 
     CompletionStage<HttpResponse> delete(AdminRequest call) {
         call.allowQuery();
         String name = CertificateForm.name(call);
         return desk.remove(name)
-                .thenApply(outcome -> answer(call, name, "uploaded certificate " + name + ": removed", outcome));
+                .thenApply(outcome -> response(call, name, "uploaded certificate " + name + ": removed", outcome));
     }
 
     CompletionStage<HttpResponse> order(AdminRequest call) {
         call.allowQuery();
         String name = CertificateForm.name(call);
         return desk.orderAnew(name)
-                .thenApply(outcome -> answer(call, name, "certificate " + name + ": to be ordered anew", outcome));
+                .thenApply(outcome -> response(call, name, "certificate " + name + ": to be ordered anew", outcome));
     }
 
     private Certificate report(Status status) {
@@ -81,7 +81,7 @@ final class CertificateResource {
         return CertificateForm.of(status, status.live() ? listeners : List.of(), Instant.now());
     }
 
-    private static HttpResponse answer(AdminRequest call, String name, String change, Outcome outcome) {
+    private static HttpResponse response(AdminRequest call, String name, String change, Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             call.attempt().changed(List.of(change));
             return AdminResponses.json(

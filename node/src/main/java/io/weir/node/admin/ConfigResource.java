@@ -141,7 +141,8 @@ final class ConfigResource {
                                             if (outcome instanceof Outcome.Accepted accepted) {
                                                 call.attempt().changed(accepted.changes());
                                             }
-                                            return answer(outcome, configuration.document(), ifMatch, dryRun, missing);
+                                            return response(
+                                                    outcome, configuration.document(), ifMatch, dryRun, missing);
                                         },
                                         blocking)));
     }
@@ -187,10 +188,10 @@ final class ConfigResource {
                 mistake.line(), mistake.column(), mistake.path(), mistake.message(), mistake.expected());
     }
 
-    private HttpResponse answer(
+    private HttpResponse response(
             Outcome outcome, GatewayConfig document, OptionalLong ifMatch, boolean dryRun, List<String> missing) {
         if (outcome instanceof Outcome.Accepted accepted) {
-            HttpResponse answer = AdminResponses.json(
+            HttpResponse response = AdminResponses.json(
                     200,
                     new ConfigReport(
                             accepted.revision(),
@@ -199,7 +200,7 @@ final class ConfigResource {
                             accepted.changes(),
                             warnings(document),
                             missing));
-            return dryRun ? answer : tagged(answer, accepted.revision());
+            return dryRun ? response : tagged(response, accepted.revision());
         }
         if (outcome instanceof Outcome.Stale stale) {
             return stale(stale.liveRevision(), ifMatch);
@@ -249,8 +250,8 @@ final class ConfigResource {
                 AdminResponses.header("ETag", EntityTags.of(liveRevision)));
     }
 
-    private static HttpResponse tagged(HttpResponse answer, long revision) {
-        return answer.addHeader(AdminResponses.header("ETag", EntityTags.of(revision)));
+    private static HttpResponse tagged(HttpResponse response, long revision) {
+        return response.addHeader(AdminResponses.header("ETag", EntityTags.of(revision)));
     }
 
     /** Revisions as entity tags (RFC 9110 §8.8.3): revision 12 is {@code "r12"}. */

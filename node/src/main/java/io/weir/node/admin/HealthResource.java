@@ -73,25 +73,25 @@ final class HealthResource {
                 return ready();
             }
         }
-        HttpResponse answer = AdminResponses.problem(ProblemReport.of(otherwise));
+        HttpResponse response = AdminResponses.problem(ProblemReport.of(otherwise));
         return CompletableFuture.completedFuture(
-                otherwise.status() == 503 ? answer.addHeader(AdminResponses.header("Retry-After", "2")) : answer);
+                otherwise.status() == 503 ? response.addHeader(AdminResponses.header("Retry-After", "2")) : response);
     }
 
     CompletionStage<HttpResponse> live() {
-        return checks.aliveResult().thenApply(result -> answer(missing(result)));
+        return checks.aliveResult().thenApply(result -> response(missing(result)));
     }
 
     CompletionStage<HttpResponse> ready() {
         AdminServices opened = ports;
         List<String> own = ownMissing(opened);
         if (opened == null || !lifecycle.isServing()) {
-            return CompletableFuture.completedFuture(answer(own));
+            return CompletableFuture.completedFuture(response(own));
         }
         return checks.readyResult().thenApply(result -> {
             List<String> missing = missing(result);
             missing.addAll(own);
-            return answer(missing);
+            return response(missing);
         });
     }
 
@@ -148,7 +148,7 @@ final class HealthResource {
         return missing;
     }
 
-    private HttpResponse answer(List<String> missing) {
+    private HttpResponse response(List<String> missing) {
         boolean good = missing.isEmpty();
         AdminServices opened = ports;
         boolean isolated = opened != null && opened.cluster().isolated();

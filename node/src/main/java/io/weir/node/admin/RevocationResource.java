@@ -65,7 +65,7 @@ final class RevocationResource {
             }
             call.attempt().changed(List.of("revocation of " + EnumNames.of(kind) + " " + value + ": added"));
             return desk.revoke(kind, value, expires, call.caller().name())
-                    .thenApply(spread -> answer(desk.idOf(kind, value), spread));
+                    .thenApply(spread -> response(desk.idOf(kind, value), spread));
         });
     }
 
@@ -76,10 +76,10 @@ final class RevocationResource {
             throw AdminException.notFound("id", "There is no such revocation.", "an id of GET /v1/revocations");
         }
         call.attempt().changed(List.of("revocation " + id + ": removed"));
-        return desk.restore(id).thenApply(spread -> answer(id, spread));
+        return desk.restore(id).thenApply(spread -> response(id, spread));
     }
 
-    private static HttpResponse answer(String id, ReplicationResult spread) {
+    private static HttpResponse response(String id, ReplicationResult spread) {
         if (!spread.stored()) {
             throw AdminException.notStored();
         }

@@ -9,6 +9,6 @@ record DenyFilter(Problem problem) implements Filter {
     @Override
     public Outcome onRequest(FilterContext exchange) {
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 }

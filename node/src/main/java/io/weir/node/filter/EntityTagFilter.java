@@ -96,7 +96,7 @@ public final class EntityTagFilter implements Filter {
 
     private record Marking(String digest) implements AnswerTranslation {
         @Override
-        public void onHead(ParsedResponse head, Answer to) {
+        public void onHead(ParsedResponse head, Response to) {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             @Nullable String changed = lines.value("last-modified");
             long date = changed == null ? HttpDate.NONE : HttpDate.parse(changed, System.currentTimeMillis() / 1000);
@@ -105,9 +105,9 @@ public final class EntityTagFilter implements Filter {
         }
 
         @Override
-        public void onData(byte[] data, Answer to) {}
+        public void onData(byte[] data, Response to) {}
 
         @Override
-        public void onEnd(byte[] trailers, Answer to) {}
+        public void onEnd(byte[] trailers, Response to) {}
     }
 }

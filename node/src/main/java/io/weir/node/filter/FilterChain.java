@@ -24,7 +24,7 @@ import io.weir.node.filter.auth.RefererFilter;
 import io.weir.node.filter.auth.StripOtherCredentialsFilter;
 import io.weir.node.filter.auth.StripOtherCredentialsFilter.HostCredentials;
 import io.weir.node.filter.coding.CompressFilter;
-import io.weir.node.filter.coding.CompressFilter.FixedAnswerFilter;
+import io.weir.node.filter.coding.CompressFilter.FixedResponseFilter;
 import io.weir.node.filter.coding.DecompressFilter;
 import io.weir.node.filter.protect.AddressFilter;
 import io.weir.node.filter.protect.CorsFilter;
@@ -245,11 +245,11 @@ final class FilterChain implements PolicyModule.Gateway {
     }
 
     /** Appends the final filters of a route with a fixed response. */
-    Filter[] withFixedResponse(Filter[] filters, List<String> names, Action.Respond answer) {
+    Filter[] withFixedResponse(Filter[] filters, List<String> names, Action.Respond response) {
         List<Filter> all = new ArrayList<>(List.of(filters));
         of(names, CodingPolicy.Compress.class).stream()
                 .findFirst()
-                .flatMap(policy -> FixedAnswerFilter.of(policy, answer))
+                .flatMap(policy -> FixedResponseFilter.of(policy, response))
                 .ifPresent(all::add);
         return all.toArray(Filter[]::new);
     }

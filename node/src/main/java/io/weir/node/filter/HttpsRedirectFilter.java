@@ -35,7 +35,7 @@ final class HttpsRedirectFilter implements Filter {
             exchange.response().addHeader("Location", location(head));
             exchange.response().send(status, "", NOTHING);
         }
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private String location(RequestHead head) {

@@ -29,7 +29,7 @@ final class RateLimitFilter implements Filter {
 
     /** Per-loop scratch space, valid within one call. */
     private static final class Scratch {
-        final LimitStatus answer = new LimitStatus();
+        final LimitStatus response = new LimitStatus();
         final HeaderLineBuilder line = new HeaderLineBuilder();
     }
 
@@ -41,16 +41,16 @@ final class RateLimitFilter implements Filter {
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
-        LimitStatus answer = SCRATCH.get().answer;
+        LimitStatus response = SCRATCH.get().response;
         CompiledRateLimit own = terms.of(exchange.consumer());
         byte[] array = key.array(exchange);
         long range = key.range(exchange, array);
         byte[] bytes = range == KeyReader.NONE ? NO_KEY : array;
         int start = range == KeyReader.NONE ? 0 : KeyReader.start(range);
         int end = range == KeyReader.NONE ? 0 : KeyReader.end(range);
-        Limiter.Admission admission = own.limiter.admit(bytes, start, end, exchange.nowNanos(), answer);
+        Limiter.Admission admission = own.limiter.admit(bytes, start, end, exchange.nowNanos(), response);
         if (admission != Limiter.Admission.WAIT) {
-            return conclude(exchange, own, admission, answer);
+            return conclude(exchange, own, admission, response);
         }
         own.limiter.await(
                 bytes,
@@ -62,18 +62,18 @@ final class RateLimitFilter implements Filter {
     }
 
     private static Outcome conclude(
-            FilterContext exchange, CompiledRateLimit terms, Limiter.Admission admission, LimitStatus answer) {
+            FilterContext exchange, CompiledRateLimit terms, Limiter.Admission admission, LimitStatus response) {
         exchange.response().addLine(terms.policyLine, 0, terms.policyLine.length);
-        long resetSeconds = ceilSeconds(answer.resetNanos());
+        long resetSeconds = ceilSeconds(response.resetNanos());
         HeaderLineBuilder line = SCRATCH.get().line;
-        line.begin(terms.lineStart).number(answer.remaining()).text(";t=").number(resetSeconds);
+        line.begin(terms.lineStart).number(response.remaining()).text(";t=").number(resetSeconds);
         exchange.response().addLine(line.bytes(), 0, line.length());
         if (admission == Limiter.Admission.ADMITTED) {
             return Outcome.CONTINUE;
         }
         exchange.response().addHeader("Retry-After", Long.toString(Math.max(1, resetSeconds)));
         exchange.deny(LIMITED);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private static long ceilSeconds(long nanos) {

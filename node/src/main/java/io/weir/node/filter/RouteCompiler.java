@@ -395,9 +395,9 @@ final class RouteCompiler {
         private @Nullable RoutePlan announced(RequestHead head, RouteMatch match) {
             Preflight preflight = Preflight.of(head);
             RoutePlan plan = preflight == null ? null : find(preflight, match);
-            boolean answers =
+            boolean responses =
                     plan != null && Arrays.stream(plan.filters()).anyMatch(filter -> filter instanceof CorsFilter);
-            return answers ? plan : null;
+            return responses ? plan : null;
         }
     }
 }

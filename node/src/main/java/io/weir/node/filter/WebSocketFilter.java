@@ -17,7 +17,7 @@ record WebSocketFilter(WebSocketPolicy policy) implements Filter {
         }
         if (!policy.allowed()) {
             exchange.deny(REFUSED);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         CoreContext.of(exchange).limitTunnel(policy.idle(), policy.lifetime());
         return Outcome.CONTINUE;

@@ -57,8 +57,8 @@ public final class OutboundCalls implements HttpCalls {
 
     /** The client's timeout covers only the response head. This one covers the body and releases the connection. */
     private static CompletionStage<Reply> bounded(Call call, CompletableFuture<HttpResponse<byte[]>> exchange) {
-        CompletableFuture<Reply> reply =
-                exchange.thenApply(answer -> new Reply(answer.statusCode(), fields(answer.headers()), answer.body()));
+        CompletableFuture<Reply> reply = exchange.thenApply(
+                response -> new Reply(response.statusCode(), fields(response.headers()), response.body()));
         reply.orTimeout(call.timeout().toMillis(), TimeUnit.MILLISECONDS).whenComplete((done, failure) -> {
             if (failure instanceof TimeoutException) {
                 exchange.cancel(true);

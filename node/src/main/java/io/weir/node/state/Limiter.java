@@ -7,9 +7,9 @@ import java.util.concurrent.Executor;
 public interface Limiter {
     /**
      * Takes one token for {@code key[start, end)} from a local lease or share, by compare-and-set and without messages.
-     * Fills {@code answer} for ADMITTED and DENIED. On WAIT the node cannot decide locally; call {@link #await}.
+     * Fills {@code response} for ADMITTED and DENIED. On WAIT the node cannot decide locally; call {@link #await}.
      */
-    Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer);
+    Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response);
 
     /**
      * Requests tokens from the owner. Calls {@code waiter} exactly once, on {@code loop}, within a bounded time. Copies
@@ -25,7 +25,7 @@ public interface Limiter {
 
     /** Receives the decision on a waiting request. */
     interface Waiter {
-        void decided(Admission admission, LimitStatus answer);
+        void decided(Admission admission, LimitStatus response);
     }
 
     /** The rate limit values reported in a response. Mutable scratch space, one per loop or waiter. */

@@ -93,7 +93,7 @@ final class Measure {
     }
 
     /** Like {@link #durations}, but a WebSocket counts only until it opens. */
-    static Measure answerDurations() {
+    static Measure responseDurations() {
         return new Measure(Kind.ANSWER_DURATION, null, "");
     }
 

@@ -1,10 +1,10 @@
 package io.weir.node.telemetry;
 
-import static io.weir.node.telemetry.Measure.answerDurations;
 import static io.weir.node.telemetry.Measure.durations;
 import static io.weir.node.telemetry.Measure.events;
 import static io.weir.node.telemetry.Measure.grpcCodes;
 import static io.weir.node.telemetry.Measure.open;
+import static io.weir.node.telemetry.Measure.responseDurations;
 import static io.weir.node.telemetry.Measure.statuses;
 import static io.weir.node.telemetry.Measure.sum;
 import static io.weir.node.telemetry.Measure.upstreamDurations;
@@ -31,7 +31,7 @@ enum Metric {
             micros(),
             "Time from the complete request headers to the end of the response",
             Series.ROUTE,
-            answerDurations()),
+            responseDurations()),
     REQUEST_BODY(
             "weir.request.body", bytes(), "Body bytes from clients", Series.ROUTE, sum(exchange -> exchange.bytesIn)),
     RESPONSE_BODY(

@@ -88,8 +88,8 @@ class AdminHostGuardTest {
                 "Sec-Fetch-Site: same-site | 403 | a neighbour",
             })
     void aChangeIsOnlyTakenFromItsOwnPages(String field, int status, String why) throws Exception {
-        String answer = ask("POST", DRAIN, "Host: admin.example.com:8180\r\n" + field);
-        assertThat(status(answer)).as(why).isEqualTo(status);
+        String response = ask("POST", DRAIN, "Host: admin.example.com:8180\r\n" + field);
+        assertThat(status(response)).as(why).isEqualTo(status);
         assertThat(node.drained.isEmpty()).as(why).isEqualTo(status != 200);
         assertThat(status(ask("GET", "/v1/cluster", "Host: admin.example.com:8180\r\n" + field)))
                 .as("reading needs the token, which no page has")
@@ -115,7 +115,7 @@ class AdminHostGuardTest {
         }
     }
 
-    private static int status(String answer) {
-        return Integer.parseInt(answer.split(" ", 3)[1]);
+    private static int status(String response) {
+        return Integer.parseInt(response.split(" ", 3)[1]);
     }
 }

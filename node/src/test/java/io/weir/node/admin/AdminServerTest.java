@@ -110,10 +110,10 @@ class AdminServerTest {
         "PUT, /v1/config?dry-run=maybe, 400, application/problem+json",
         "PUT, /v1/config, 415, application/problem+json",
     })
-    void everyAnswerHasItsStatusAndForm(String method, String path, int status, String type) throws Exception {
-        HttpResponse<String> answer = send(request(path).method(method, HttpRequest.BodyPublishers.noBody()));
-        assertThat(answer.statusCode()).isEqualTo(status);
-        assertThat(answer.headers().firstValue("Content-Type")).hasValue(type);
+    void everyResponseHasItsStatusAndForm(String method, String path, int status, String type) throws Exception {
+        HttpResponse<String> response = send(request(path).method(method, HttpRequest.BodyPublishers.noBody()));
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.headers().firstValue("Content-Type")).hasValue(type);
     }
 
     @ParameterizedTest
@@ -123,20 +123,20 @@ class AdminServerTest {
         if (!authorization.isEmpty()) {
             request.header("Authorization", authorization);
         }
-        HttpResponse<String> answer = send(request);
-        assertThat(answer.statusCode()).isEqualTo(401);
-        assertThat(answer.headers().firstValue("WWW-Authenticate").orElse("")).startsWith("Bearer realm=\"weir\"");
-        assertThat(json(answer).path("type").asText()).isEqualTo("urn:weir:problem:unauthorized");
-        assertThat(json(answer).path("field").asText()).isEqualTo("Authorization");
+        HttpResponse<String> response = send(request);
+        assertThat(response.statusCode()).isEqualTo(401);
+        assertThat(response.headers().firstValue("WWW-Authenticate").orElse("")).startsWith("Bearer realm=\"weir\"");
+        assertThat(json(response).path("type").asText()).isEqualTo("urn:weir:problem:unauthorized");
+        assertThat(json(response).path("field").asText()).isEqualTo("Authorization");
     }
 
     @Test
     void healthNeedsNoTokenAndSaysWhatIsMissing() throws Exception {
         node.ready = false;
         node.listening = false;
-        HttpResponse<String> answer = send(HttpRequest.newBuilder(uri("/health/ready")));
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(json(answer).path("waitingFor")).hasSize(2);
+        HttpResponse<String> response = send(HttpRequest.newBuilder(uri("/health/ready")));
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(json(response).path("waitingFor")).hasSize(2);
         assertThat(send(HttpRequest.newBuilder(uri("/health/live"))).statusCode())
                 .isEqualTo(200);
     }
@@ -157,8 +157,8 @@ class AdminServerTest {
 
     @Test
     void aMethodThatIsNotThereNamesThoseThatAre() throws Exception {
-        HttpResponse<String> answer = send(request("/v1/config").DELETE());
-        assertThat(answer.headers().firstValue("Allow")).hasValue("GET, HEAD, PUT");
+        HttpResponse<String> response = send(request("/v1/config").DELETE());
+        assertThat(response.headers().firstValue("Allow")).hasValue("GET, HEAD, PUT");
     }
 
     @Test
@@ -186,11 +186,11 @@ class AdminServerTest {
             text/html                                 | application/problem+json
             """)
     void theDocumentComesInTheFormThatIsAskedFor(String accept, String type) throws Exception {
-        HttpResponse<String> answer = send(request("/v1/config").header("Accept", accept));
-        assertThat(answer.headers().firstValue("Content-Type")).hasValue(type);
+        HttpResponse<String> response = send(request("/v1/config").header("Accept", accept));
+        assertThat(response.headers().firstValue("Content-Type")).hasValue(type);
         if (!type.contains("problem")) {
-            assertThat(answer.headers().firstValue("ETag")).hasValue("\"r12\"");
-            assertThat(ConfigReader.read(answer.body(), "x").orThrow()).isEqualTo(node.live.document());
+            assertThat(response.headers().firstValue("ETag")).hasValue("\"r12\"");
+            assertThat(ConfigReader.read(response.body(), "x").orThrow()).isEqualTo(node.live.document());
         }
     }
 
@@ -226,30 +226,30 @@ class AdminServerTest {
 
     @Test
     void aClientThatHasTheRevisionIsNotSentItAgain() throws Exception {
-        HttpResponse<String> answer = send(request("/v1/config").header("If-None-Match", "\"r12\""));
-        assertThat(answer.statusCode()).isEqualTo(304);
-        assertThat(answer.body()).isEmpty();
+        HttpResponse<String> response = send(request("/v1/config").header("If-None-Match", "\"r12\""));
+        assertThat(response.statusCode()).isEqualTo(304);
+        assertThat(response.body()).isEmpty();
     }
 
     @Test
     void anAcceptedDocumentIsAnsweredWithItsRevisionAndChanges() throws Exception {
         accept(new Outcome.Accepted(13, "abc", List.of("route all: changed")));
-        HttpResponse<String> answer = send(put(FakeNode.DOCUMENT).header("If-Match", "\"r12\""));
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("ETag")).hasValue("\"r13\"");
-        assertThat(json(answer).path("changes").get(0).asText()).isEqualTo("route all: changed");
+        HttpResponse<String> response = send(put(FakeNode.DOCUMENT).header("If-Match", "\"r12\""));
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("ETag")).hasValue("\"r13\"");
+        assertThat(json(response).path("changes").get(0).asText()).isEqualTo("route all: changed");
         assertThat(node.lastIfMatch).isEqualTo(OptionalLong.of(12));
     }
 
     @Test
     void theFormOfADocumentIsWhatTheBodySays() throws Exception {
         accept(new Outcome.Accepted(13, "abc", List.of()));
-        HttpResponse<String> answer = send(request("/v1/config?dry-run=true")
+        HttpResponse<String> response = send(request("/v1/config?dry-run=true")
                 .header("Content-Type", "application/json; charset=utf-8")
                 .PUT(HttpRequest.BodyPublishers.ofString("{\"weir\": 1}")));
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(json(answer).path("dryRun").asBoolean()).isTrue();
-        assertThat(answer.headers().firstValue("ETag")).isEmpty();
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(json(response).path("dryRun").asBoolean()).isTrue();
+        assertThat(response.headers().firstValue("ETag")).isEmpty();
     }
 
     @Test
@@ -265,8 +265,8 @@ class AdminServerTest {
             large.append("    policies: [per-client]\n    to: orders\n");
         }
         accept(new Outcome.Accepted(13, "abc", List.of()));
-        HttpResponse<String> answer = send(put(large.toString()));
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        HttpResponse<String> response = send(put(large.toString()));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
 
         node.live = new ConfigDesk.Live(13, "abc", Configuration.of(large.toString()));
         assertThat(send(request("/v1/config")).body()).isEqualTo(large.toString());
@@ -276,9 +276,9 @@ class AdminServerTest {
     @Test
     void everyMistakeOfADocumentIsTold() throws Exception {
         String wrong = "weir: 1\nlisteners:\n  - { nam: a }\nroutes:\n  - { name: r, to: nowhere }\nbogus: 1\n";
-        HttpResponse<String> answer = send(put(wrong));
-        assertThat(answer.statusCode()).isEqualTo(422);
-        JsonNode errors = json(answer).path("errors");
+        HttpResponse<String> response = send(put(wrong));
+        assertThat(response.statusCode()).isEqualTo(422);
+        JsonNode errors = json(response).path("errors");
         assertThat(errors.size())
                 .isEqualTo(ConfigReader.read(wrong, "x").mistakes().size())
                 .isGreaterThan(3);
@@ -330,19 +330,19 @@ class AdminServerTest {
 
     @Test
     void aBodyThatIsNoTextIsRefused() throws Exception {
-        HttpResponse<String> answer = send(request("/v1/config")
+        HttpResponse<String> response = send(request("/v1/config")
                 .header("Content-Type", "application/yaml")
                 .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[] {(byte) 0xc3, 0x28})));
-        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(response.statusCode()).isEqualTo(400);
     }
 
     @Test
     void aRefusedBodyDoesNotHoldUpTheConnection() throws Exception {
         for (int i = 0; i < 5; i++) {
-            HttpResponse<String> answer = send(HttpRequest.newBuilder(uri("/v1/config"))
+            HttpResponse<String> response = send(HttpRequest.newBuilder(uri("/v1/config"))
                     .header("Content-Type", "application/yaml")
                     .PUT(HttpRequest.BodyPublishers.ofByteArray(new byte[1_000_000])));
-            assertThat(answer.statusCode()).isEqualTo(401);
+            assertThat(response.statusCode()).isEqualTo(401);
         }
         assertThat(send(request("/v1/cluster")).statusCode()).isEqualTo(200);
     }
@@ -353,8 +353,8 @@ class AdminServerTest {
         try (Socket socket = new Socket("127.0.0.1", server.address().port())) {
             socket.getOutputStream()
                     .write((line + "\r\nHost: x\r\nConnection: close\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(answer)
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(response)
                     .contains("Content-Type: application/problem+json")
                     .contains("urn:weir:problem:");
         }
@@ -455,7 +455,7 @@ class AdminServerTest {
         return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    private static JsonNode json(HttpResponse<String> answer) throws Exception {
-        return JSON.readTree(answer.body());
+    private static JsonNode json(HttpResponse<String> response) throws Exception {
+        return JSON.readTree(response.body());
     }
 }

@@ -83,8 +83,8 @@ class AdminTlsTest {
         try (Socket plain = new Socket("127.0.0.1", admin.address().port())) {
             plain.getOutputStream()
                     .write("GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            byte[] answer = plain.getInputStream().readAllBytes();
-            assertThat(new String(answer, StandardCharsets.ISO_8859_1)).doesNotContain("HTTP/1.1 200");
+            byte[] response = plain.getInputStream().readAllBytes();
+            assertThat(new String(response, StandardCharsets.ISO_8859_1)).doesNotContain("HTTP/1.1 200");
         }
     }
 

@@ -42,10 +42,10 @@ class CacheResourceTest {
         "all=true, ALL, ''",
     })
     void whatIsPurged(String query, Purge.Kind kind, String value) throws Exception {
-        HttpResponse<String> answer = admin.delete("/v1/cache?" + query);
+        HttpResponse<String> response = admin.delete("/v1/cache?" + query);
 
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        assertThat(AdminClient.json(answer).path("applied"))
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        assertThat(AdminClient.json(response).path("applied"))
                 .extracting(JsonNode::asText)
                 .containsExactly("node-1", "node-2");
         assertThat(node.purges.all).containsExactly(new Purge(kind, value));
@@ -67,18 +67,18 @@ class CacheResourceTest {
                 "?host=a"
             })
     void whatSaysNothingToPurgeOrTooMuch(String query) throws Exception {
-        HttpResponse<String> answer = admin.delete("/v1/cache" + query);
+        HttpResponse<String> response = admin.delete("/v1/cache" + query);
 
-        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(response.statusCode()).isEqualTo(400);
         assertThat(node.purges.all).isEmpty();
     }
 
     @Test
     void aMemberThatDidNotAnswerIsNamed() throws Exception {
         node.purges.spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
-        HttpResponse<String> answer = admin.delete("/v1/cache?all=true");
-        assertThat(answer.statusCode()).isEqualTo(202);
-        assertThat(AdminClient.json(answer).path("missing").get(0).asText()).isEqualTo("node-2");
+        HttpResponse<String> response = admin.delete("/v1/cache?all=true");
+        assertThat(response.statusCode()).isEqualTo(202);
+        assertThat(AdminClient.json(response).path("missing").get(0).asText()).isEqualTo("node-2");
 
         node.purges.extra = 5_000;
         assertThat(admin.delete("/v1/cache?all=true").statusCode()).isEqualTo(409);

@@ -40,10 +40,10 @@ class CertificateResourceTest {
 
     @Test
     void certificatesAreShownWithoutTheirKeys() throws Exception {
-        HttpResponse<String> answer = admin.get("/v1/certificates");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.body()).doesNotContain("PRIVATE");
-        JsonNode shop = AdminClient.json(answer).path("certificates").get(0);
+        HttpResponse<String> response = admin.get("/v1/certificates");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body()).doesNotContain("PRIVATE");
+        JsonNode shop = AdminClient.json(response).path("certificates").get(0);
         assertThat(shop.path("name").asText()).isEqualTo("shop");
         assertThat(shop.path("source").asText()).isEqualTo("file:shop.pem");
         assertThat(shop.path("subject").asText()).isEqualTo("CN=shop.test");
@@ -69,9 +69,9 @@ class CertificateResourceTest {
         assertThat(pay.path("order").toString())
                 .isEqualTo("{\"state\":\"failed\",\"failures\":2,\"last\":\"1970-01-01T00:00:00Z\","
                         + "\"next\":\"1970-01-01T00:01:00Z\",\"problem\":\"the server cannot be asked\"}");
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 admin.send(admin.request("/v1/certificates/pay/order").POST(BodyPublishers.noBody()));
-        assertThat(answer.statusCode()).isEqualTo(200);
+        assertThat(response.statusCode()).isEqualTo(200);
         assertThat(node.certificates.uploaded).isEqualTo("pay wanted anew");
         node.certificates.outcome =
                 new Outcome.InUse("certificate shop of the live configuration is uploaded, not ordered");
@@ -82,9 +82,9 @@ class CertificateResourceTest {
 
     @Test
     void anUploadIsOneTextOrAnObject() throws Exception {
-        HttpResponse<String> answer = put("partner", "application/x-pem-file", "PEM\nPEM\n");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(AdminClient.json(answer).path("everywhere").asBoolean()).isTrue();
+        HttpResponse<String> response = put("partner", "application/x-pem-file", "PEM\nPEM\n");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(AdminClient.json(response).path("everywhere").asBoolean()).isTrue();
         assertThat(node.certificates.uploaded).isEqualTo("partner|PEM\nPEM\n|PEM\nPEM\n|0");
         put("partner", "application/json", "{\"chain\":\"a\\nb\",\"key\":\"c\",\"ocsp\":\"AAAA\"}");
         assertThat(node.certificates.uploaded).isEqualTo("partner|a\nb|c|3");
@@ -106,9 +106,9 @@ class CertificateResourceTest {
     @MethodSource("outcomes")
     void whatBecameOfItIsSaid(Outcome outcome, int status, String text) throws Exception {
         node.certificates.outcome = outcome;
-        HttpResponse<String> answer = put("x", "application/x-pem-file", "PEM");
-        assertThat(answer.statusCode()).isEqualTo(status);
-        assertThat(answer.body()).contains(text);
+        HttpResponse<String> response = put("x", "application/x-pem-file", "PEM");
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body()).contains(text);
     }
 
     @ParameterizedTest(name = "{3}")
@@ -124,8 +124,8 @@ class CertificateResourceTest {
                 "-x | application/x-pem-file | PEM | 400 | no name",
             })
     void whatIsNoCertificateIsNotRead(String name, String type, String body, int status, String why) throws Exception {
-        HttpResponse<String> answer = put(name, type, body);
-        assertThat(answer.statusCode()).as(why).isEqualTo(status);
+        HttpResponse<String> response = put(name, type, body);
+        assertThat(response.statusCode()).as(why).isEqualTo(status);
         assertThat(node.certificates.uploaded).isEmpty();
     }
 
@@ -139,7 +139,7 @@ class CertificateResourceTest {
     void aChangeOfTheDocumentSaysWhatIsHardlyMeant() throws Exception {
         node.outcome = CompletableFuture.completedFuture(new ConfigDesk.Outcome.Accepted(13, "h", List.of()));
         node.certificates.warnings = List.of("listener secure: no certificate covers a.test");
-        HttpResponse<String> answer = admin.send(
+        HttpResponse<String> response = admin.send(
                 admin.request("/v1/config")
                         .header("Content-Type", "application/yaml")
                         .PUT(
@@ -149,7 +149,7 @@ class CertificateResourceTest {
                         defaults: { authorize: deny }
                         routes: [{ name: a, match: { path: /a }, respond: {} }]
                         """)));
-        JsonNode warnings = AdminClient.json(answer).path("warnings");
+        JsonNode warnings = AdminClient.json(response).path("warnings");
         assertThat(warnings.get(0).asText()).contains("route a has no authorize policy");
         assertThat(warnings.get(1).asText()).isEqualTo("listener secure: no certificate covers a.test");
     }

@@ -11,8 +11,8 @@ final class FakeGuessLimit implements Limiter {
     volatile long resetNanos = 60_000_000_000L;
 
     @Override
-    public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
-        answer.set(0, resetNanos);
+    public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
+        response.set(0, resetNanos);
         return left.getAndDecrement() > 0 ? Admission.ADMITTED : Admission.DENIED;
     }
 

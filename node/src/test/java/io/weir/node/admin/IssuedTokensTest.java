@@ -130,8 +130,8 @@ class IssuedTokensTest {
 
     @Test
     void holdersAreCalledByTheirNameInTheAuditLog() throws Exception {
-        HttpResponse<String> answer = get("/v1/tokens", token("staff"));
-        assertThat(answer.body()).contains("oidc:alice").contains("viewer");
+        HttpResponse<String> response = get("/v1/tokens", token("staff"));
+        assertThat(response.body()).contains("oidc:alice").contains("viewer");
         assertThat(node.audit.events.get(0).who()).isEqualTo("oidc:alice");
         assertThat(get("/v1/cluster", token("sales")).body())
                 .contains("oidc:alice")
@@ -157,11 +157,11 @@ class IssuedTokensTest {
                 TestKey.of("ES256", "stranger").sign(claims("root")),
                 token("root") + "x",
                 "a.b.c")) {
-            HttpResponse<String> answer = get("/v1/cluster", token);
-            assertThat(answer.statusCode()).isEqualTo(401);
-            assertThat(answer.headers().firstValue("WWW-Authenticate").orElse(""))
+            HttpResponse<String> response = get("/v1/cluster", token);
+            assertThat(response.statusCode()).isEqualTo(401);
+            assertThat(response.headers().firstValue("WWW-Authenticate").orElse(""))
                     .contains("invalid_token");
-            assertThat(answer.body()).doesNotContain(token);
+            assertThat(response.body()).doesNotContain(token);
         }
         assertThat(node.guessLimit.left.get()).isEqualTo(1000 - 6);
     }
@@ -188,10 +188,10 @@ class IssuedTokensTest {
                 "groups",
                 new AdminClients(List.of("staff"), List.of(), List.of()));
         node.issuer = OidcAdminRoles.of(oidc, providers(), revocations, workers);
-        HttpResponse<String> answer = get("/v1/cluster", token("staff"));
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.body()).contains("authentication-unavailable");
-        assertThat(answer.headers().firstValue("Retry-After")).isPresent();
+        HttpResponse<String> response = get("/v1/cluster", token("staff"));
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("authentication-unavailable");
+        assertThat(response.headers().firstValue("Retry-After")).isPresent();
         assertThat(admin.get("/v1/cluster").statusCode()).isEqualTo(200);
     }
 }

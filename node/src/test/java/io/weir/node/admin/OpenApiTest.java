@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** The description of the admin API says what is so, and nothing else. */
 class OpenApiTest {
-    private static final Map<String, Class<? extends Record>> ANSWERS = Map.ofEntries(
+    private static final Map<String, Class<? extends Record>> RESPONSES = Map.ofEntries(
             Map.entry("Problem", ProblemReport.class),
             Map.entry("DocumentMistake", ProblemReport.DocumentMistake.class),
             Map.entry("Ready", ReadyReport.class),
@@ -135,11 +135,11 @@ class OpenApiTest {
                     .toList();
             assertThat(operation.parameters("path")).as(operation.path).isEqualTo(inBraces);
 
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     admin.send(admin.request(operation.path.replaceAll("\\{\\w+}", "x") + "?unheard-of=1")
                             .method(operation.method, BodyPublishers.noBody()));
-            JsonNode problem = answer.body().startsWith("{")
-                    ? AdminClient.json(answer)
+            JsonNode problem = response.body().startsWith("{")
+                    ? AdminClient.json(response)
                     : AdminClient.json(admin.get("/v1/nothing"));
             List<String> taken = problem.path("field").asText().equals("unheard-of")
                     ? Arrays.stream(problem.path("expected").asText().split(", "))
@@ -155,7 +155,7 @@ class OpenApiTest {
     @Test
     void answersHaveTheFieldsThatAreDescribed() {
         JsonNode schemas = api.path("components").path("schemas");
-        ANSWERS.forEach((name, type) -> {
+        RESPONSES.forEach((name, type) -> {
             List<String> fields = new ArrayList<>();
             schemas.path(name).path("properties").fieldNames().forEachRemaining(fields::add);
             assertThat(fields)
@@ -166,7 +166,7 @@ class OpenApiTest {
         });
         Set<String> requests = new TreeSet<>();
         schemas.fieldNames().forEachRemaining(requests::add);
-        requests.removeAll(ANSWERS.keySet());
+        requests.removeAll(RESPONSES.keySet());
         assertThat(requests).containsExactly("CertificateUpload", "NewRevocation", "NewToken");
     }
 
@@ -197,13 +197,14 @@ class OpenApiTest {
                 "/v1/sessions", "?upstream=orders");
         for (Operation operation : operations()) {
             String path = operation.path.replaceAll("\\{\\w+}", "x") + queries.getOrDefault(operation.path, "");
-            HttpResponse<String> answer =
+            HttpResponse<String> response =
                     admin.send(admin.request(path).method(operation.method, BodyPublishers.noBody()));
-            JsonNode described = operation.says.path("responses").path(Integer.toString(answer.statusCode()));
+            JsonNode described = operation.says.path("responses").path(Integer.toString(response.statusCode()));
             assertThat(described.isMissingNode())
-                    .as(operation.method + " " + path + " " + answer.statusCode() + ": " + answer.body())
+                    .as(operation.method + " " + path + " " + response.statusCode() + ": " + response.body())
                     .isFalse();
-            String type = answer.headers().firstValue("Content-Type").orElse("").split(";")[0];
+            String type =
+                    response.headers().firstValue("Content-Type").orElse("").split(";")[0];
             JsonNode resolved = described.has("$ref")
                     ? api.at(described.path("$ref").asText().substring(1))
                     : described;

@@ -28,9 +28,9 @@ class RevocationResourceTest {
 
     @Test
     void whatIsRevokedIsListedUntilItIsTakenBack() throws Exception {
-        HttpResponse<String> answer = admin.post("/v1/revocations", "{\"kind\":\"token\",\"value\":\"jti-1\"}");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        JsonNode applied = AdminClient.json(answer);
+        HttpResponse<String> response = admin.post("/v1/revocations", "{\"kind\":\"token\",\"value\":\"jti-1\"}");
+        assertThat(response.statusCode()).isEqualTo(200);
+        JsonNode applied = AdminClient.json(response);
         assertThat(applied.path("applied")).extracting(JsonNode::asText).containsExactly("node-1", "node-2");
 
         JsonNode listed = AdminClient.json(admin.get("/v1/revocations?kind=token"));
@@ -52,9 +52,9 @@ class RevocationResourceTest {
     @Test
     void aMemberThatDidNotAnswerIsNamed() throws Exception {
         node.revocations.spread = new ReplicationResult(List.of("node-1"), List.of("node-2"), true);
-        HttpResponse<String> answer = admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}");
-        assertThat(answer.statusCode()).isEqualTo(202);
-        assertThat(AdminClient.json(answer).path("missing").get(0).asText()).isEqualTo("node-2");
+        HttpResponse<String> response = admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}");
+        assertThat(response.statusCode()).isEqualTo(202);
+        assertThat(AdminClient.json(response).path("missing").get(0).asText()).isEqualTo("node-2");
 
         node.revocations.spread = new ReplicationResult(List.of(), List.of("node-1", "node-2"), false);
         assertThat(admin.post("/v1/revocations", "{\"kind\":\"consumer\",\"value\":\"acme\"}")
@@ -65,9 +65,9 @@ class RevocationResourceTest {
     @Test
     void thereIsABound() throws Exception {
         node.revocations.extra = 100_000;
-        HttpResponse<String> answer = admin.post("/v1/revocations", "{\"kind\":\"session\",\"value\":\"s\"}");
-        assertThat(answer.statusCode()).isEqualTo(409);
-        assertThat(answer.body()).contains("too-many-revocations");
+        HttpResponse<String> response = admin.post("/v1/revocations", "{\"kind\":\"session\",\"value\":\"s\"}");
+        assertThat(response.statusCode()).isEqualTo(409);
+        assertThat(response.body()).contains("too-many-revocations");
     }
 
     @ParameterizedTest(name = "{0}: {2}")
@@ -91,18 +91,18 @@ class RevocationResourceTest {
                 "{\"kind\":\"token\",\"value\":\"a\",\"expires\":\"9999-01-01T00:00:00Z\"} | expires | too far",
             })
     void whatIsWrongIsNamed(String body, String field, String why) throws Exception {
-        HttpResponse<String> answer = admin.post("/v1/revocations", body);
-        assertThat(answer.statusCode()).as(why).isEqualTo(400);
-        assertThat(AdminClient.json(answer).path("field").asText()).as(why).isEqualTo(field);
-        assertThat(answer.body()).doesNotContain("my-secret-key");
+        HttpResponse<String> response = admin.post("/v1/revocations", body);
+        assertThat(response.statusCode()).as(why).isEqualTo(400);
+        assertThat(AdminClient.json(response).path("field").asText()).as(why).isEqualTo(field);
+        assertThat(response.body()).doesNotContain("my-secret-key");
         assertThat(node.revocations.all).isEmpty();
     }
 
     @Test
     void aNodeThatDoesNotKnowTheRevocationsIsNotReady() throws Exception {
         node.revocations.caughtUp = false;
-        HttpResponse<String> answer = admin.get("/health/ready");
-        assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(answer.body()).contains("the cluster's revocations");
+        HttpResponse<String> response = admin.get("/health/ready");
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("the cluster's revocations");
     }
 }

@@ -90,14 +90,14 @@ class RolesTest {
             for (String row : TABLE) {
                 String[] parts = row.split(": | ");
                 AdminRole needed = AdminRole.of(parts[2]).orElse(AdminRole.VIEWER);
-                HttpResponse<String> answer = ask(parts[0], parts[1], secret);
+                HttpResponse<String> response = ask(parts[0], parts[1], secret);
                 if (role.includes(needed)) {
-                    assertThat(answer.statusCode()).as(role + " " + row).isNotIn(401, 403);
+                    assertThat(response.statusCode()).as(role + " " + row).isNotIn(401, 403);
                 } else {
-                    assertThat(answer.statusCode()).as(role + " " + row).isEqualTo(403);
-                    assertThat(AdminClient.json(answer).path("type").asText())
+                    assertThat(response.statusCode()).as(role + " " + row).isEqualTo(403);
+                    assertThat(AdminClient.json(response).path("type").asText())
                             .isEqualTo("urn:weir:problem:role-needed");
-                    assertThat(AdminClient.json(answer).path("expected").asText())
+                    assertThat(AdminClient.json(response).path("expected").asText())
                             .contains(needed.word());
                 }
             }
@@ -138,11 +138,11 @@ class RolesTest {
         node.live = new ConfigDesk.Live(13, "", configuration);
         for (AdminRole role : AdminRole.values()) {
             for (String form : List.of("application/yaml", "application/json")) {
-                HttpResponse<String> answer = admin.send(admin.anonymous("/v1/config")
+                HttpResponse<String> response = admin.send(admin.anonymous("/v1/config")
                         .header("Accept", form)
                         .header("Authorization", "Bearer " + node.tokens.secretOf("b-" + role.word(), role)));
-                String whole = answer.body().replace(ConfigText.HIDDEN, hash);
-                assertThat(answer.body().contains(hash)).isEqualTo(role == AdminRole.ADMIN);
+                String whole = response.body().replace(ConfigText.HIDDEN, hash);
+                assertThat(response.body().contains(hash)).isEqualTo(role == AdminRole.ADMIN);
                 assertThat(ConfigReader.read(whole, "x.yaml").orThrow()).isEqualTo(configuration.document());
             }
         }
@@ -152,10 +152,10 @@ class RolesTest {
     void onlyWhoMayChangeThemSeesComments() throws Exception {
         node.live = new ConfigDesk.Live(13, "", Configuration.of("weir: 1 # the key is k-123\n"));
         for (AdminRole role : AdminRole.values()) {
-            HttpResponse<String> answer = admin.send(admin.anonymous("/v1/config")
+            HttpResponse<String> response = admin.send(admin.anonymous("/v1/config")
                     .header("Authorization", "Bearer " + node.tokens.secretOf("c-" + role.word(), role)));
-            assertThat(answer.body()).startsWith("weir: 1");
-            assertThat(answer.body().contains("k-123")).isEqualTo(role == AdminRole.ADMIN);
+            assertThat(response.body()).startsWith("weir: 1");
+            assertThat(response.body().contains("k-123")).isEqualTo(role == AdminRole.ADMIN);
         }
     }
 
@@ -171,8 +171,12 @@ class RolesTest {
                 "weir: 1\nupstreams: [{name: orders, endpoints: ['127.0.0.1:9001'], sticky: {learned: '" + key
                         + "'}}]");
         node.live = new ConfigDesk.Live(13, "", configuration);
-        HttpResponse<String> answer = admin.get("/v1/sessions?upstream=orders");
-        assertThat(AdminClient.json(answer).path("sessions").get(0).path("key").asText())
+        HttpResponse<String> response = admin.get("/v1/sessions?upstream=orders");
+        assertThat(AdminClient.json(response)
+                        .path("sessions")
+                        .get(0)
+                        .path("key")
+                        .asText())
                 .isEqualTo(told);
     }
 

@@ -95,9 +95,9 @@ class TokenResourceTest {
             })
     void whatIsWrongIsNamed(String body, int status, String field, String why) throws Exception {
         node.tokens.secretOf("taken", AdminRole.VIEWER);
-        HttpResponse<String> answer = admin.post("/v1/tokens", body);
-        assertThat(answer.statusCode()).as(why).isEqualTo(status);
-        assertThat(AdminClient.json(answer).path("field").asText()).as(why).isEqualTo(field);
+        HttpResponse<String> response = admin.post("/v1/tokens", body);
+        assertThat(response.statusCode()).as(why).isEqualTo(status);
+        assertThat(AdminClient.json(response).path("field").asText()).as(why).isEqualTo(field);
     }
 
     @Test

@@ -50,10 +50,10 @@ class VersionResourceTest {
                                         "shop/v1", Kind.CONSUMER, "acme", 10, 20, 30, NOON.plusSeconds(60))))),
                 List.of("node-3"));
 
-        HttpResponse<String> answer = admin.get("/v1/apis/shop/versions");
+        HttpResponse<String> response = admin.get("/v1/apis/shop/versions");
 
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        JsonNode report = AdminClient.json(answer);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        JsonNode report = AdminClient.json(response);
         assertThat(report.path("revision").asInt()).isEqualTo(12);
         assertThat(report.path("missing").toString()).isEqualTo("[\"node-3\"]");
         assertThat(report.path("nodes").get(1).path("member").asBoolean()).isFalse();
@@ -76,8 +76,8 @@ class VersionResourceTest {
 
     @Test
     void anApiThatIsNotThereIsToldSo() throws Exception {
-        HttpResponse<String> answer = admin.get("/v1/apis/nothing/versions");
-        assertThat(answer.statusCode()).isEqualTo(404);
-        assertThat(AdminClient.json(answer).path("field").asText()).isEqualTo("api");
+        HttpResponse<String> response = admin.get("/v1/apis/nothing/versions");
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(AdminClient.json(response).path("field").asText()).isEqualTo("api");
     }
 }

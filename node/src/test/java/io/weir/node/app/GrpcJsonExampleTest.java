@@ -53,9 +53,9 @@ class GrpcJsonExampleTest {
     void everyCommandOfTheReadmeAnswersAsItSays() throws IOException, InterruptedException {
         String address = "127.0.0.1:" + gateway.address("public").getPort();
         for (Tour.Step step : Tour.of(Files.readString(FOLDER.resolve("README.md")))) {
-            String answer = run(step.command().replace("localhost:8080", address));
-            assertThat(step.isKeptBy(answer))
-                    .as("$ %s%n%s%nbut the README says%n%s", step.command(), answer, step.expected())
+            String response = run(step.command().replace("localhost:8080", address));
+            assertThat(step.isKeptBy(response))
+                    .as("$ %s%n%s%nbut the README says%n%s", step.command(), response, step.expected())
                     .isTrue();
         }
     }

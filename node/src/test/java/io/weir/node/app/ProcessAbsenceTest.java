@@ -107,11 +107,11 @@ class ProcessAbsenceTest {
 
     private static void revokeAndPurge(ProcessCluster cluster, String lost) {
         String revoked = "{\"kind\":\"api-key\",\"value\":\"" + Hashes.sha256(lost) + "\"}";
-        List<HttpResponse<String>> answers = List.of(
+        List<HttpResponse<String>> responses = List.of(
                 cluster.post(0, "/v1/revocations", revoked, cluster.token()), cluster.delete(1, "/v1/cache?all=true"));
-        assertThat(answers).allSatisfy(answer -> {
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
-            assertThat(answer.body()).contains("\"missing\":[\"node-2\"]");
+        assertThat(responses).allSatisfy(response -> {
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
+            assertThat(response.body()).contains("\"missing\":[\"node-2\"]");
         });
     }
 
@@ -121,53 +121,53 @@ class ProcessAbsenceTest {
 
     /** All that it answers from then on until it is a member that takes traffic, and a little longer. */
     private static List<Answer> wake(ProcessCluster cluster, String lost) throws InterruptedException {
-        Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+        Queue<Answer> responses = new ConcurrentLinkedQueue<>();
         Queue<Answer> admitted = new ConcurrentLinkedQueue<>();
         AtomicInteger waiting = new AtomicInteger();
         List<Thread> clients = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             clients.add(client(cluster, "/note", key(lost), admitted, waiting));
-            clients.add(client(cluster, "/note", key(KEPT), answers, waiting));
-            clients.add(client(cluster, "/open", "", answers, waiting));
-            clients.add(client(cluster, "/page", "", answers, waiting));
+            clients.add(client(cluster, "/note", key(KEPT), responses, waiting));
+            clients.add(client(cluster, "/open", "", responses, waiting));
+            clients.add(client(cluster, "/page", "", responses, waiting));
         }
         clients.forEach(Thread::start);
         Await.until(() -> "all have sent a request", () -> waiting.get() >= clients.size());
         cluster.signal(FROZEN, "CONT");
-        Await.until(() -> "it has answered", () -> !answers.isEmpty() && !admitted.isEmpty());
+        Await.until(() -> "it has answered", () -> !responses.isEmpty() && !admitted.isEmpty());
         Await.until(
                 () -> "it takes traffic as a member",
-                () -> members(cluster) == 3 && cluster.isReady(FROZEN) && good(answers, "hello"));
+                () -> members(cluster) == 3 && cluster.isReady(FROZEN) && good(responses, "hello"));
         clients.forEach(Thread::interrupt);
         for (Thread client : clients) {
             client.join();
         }
-        System.out.println("after waking: " + summary(admitted) + " for the revoked key, " + summary(answers));
+        System.out.println("after waking: " + summary(admitted) + " for the revoked key, " + summary(responses));
         assertThat(admitted).extracting(Answer::status).isNotEmpty().doesNotContain(200);
-        return List.copyOf(answers);
+        return List.copyOf(responses);
     }
 
-    private static boolean good(Queue<Answer> answers, String body) {
-        return answers.stream().anyMatch(answer -> answer.body().equals(body));
+    private static boolean good(Queue<Answer> responses, String body) {
+        return responses.stream().anyMatch(response -> response.body().equals(body));
     }
 
-    private static String summary(Queue<Answer> answers) {
-        return answers.stream()
+    private static String summary(Queue<Answer> responses) {
+        return responses.stream()
                 .collect(java.util.stream.Collectors.groupingBy(
-                        answer -> answer.status() + (answer.status() == 200 ? " " + answer.body() : ""),
+                        response -> response.status() + (response.status() == 200 ? " " + response.body() : ""),
                         java.util.TreeMap::new,
                         java.util.stream.Collectors.counting()))
                 .toString();
     }
 
     private static Thread client(
-            ProcessCluster cluster, String path, String fields, Queue<Answer> answers, AtomicInteger waiting) {
+            ProcessCluster cluster, String path, String fields, Queue<Answer> responses, AtomicInteger waiting) {
         return new Thread(() -> {
             while (!Thread.currentThread().isInterrupted()) {
                 try (KeepAliveClient client = new KeepAliveClient(cluster.dataPort(FROZEN))) {
                     waiting.incrementAndGet();
                     while (!Thread.currentThread().isInterrupted()) {
-                        answers.add(client.get(path, fields));
+                        responses.add(client.get(path, fields));
                     }
                 } catch (IOException e) {
                     Thread.onSpinWait(); // it is joining again, and listens soon

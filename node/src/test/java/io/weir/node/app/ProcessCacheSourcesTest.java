@@ -86,7 +86,7 @@ class ProcessCacheSourcesTest {
     }
 
     @Test
-    void anAnswerThatTakesTenSecondsIsMadeOnceForClientsOfAllNodes() {
+    void aResponseThatTakesTenSecondsIsMadeOnceForClientsOfAllNodes() {
         awaitOneCache();
         String path = path("/slow");
         try (Turns turns = new Turns()) {

@@ -117,7 +117,7 @@ class ProcessCacheTest {
     }
 
     @Test
-    void theDeathOfTheNodeThatFetchesCostsTheOriginOneRequestMoreAndNobodyAnAnswer() {
+    void theDeathOfTheNodeThatFetchesCostsTheOriginOneRequestMoreAndNobodyAResponse() {
         awaitOneCache();
         int requests;
         boolean stoodStill;
@@ -140,7 +140,7 @@ class ProcessCacheTest {
     }
 
     @Test
-    void noNodeGivesWhatWasPurgedOnceTheAnswerHasComeThroughKillsAndRestarts() {
+    void noNodeGivesWhatWasPurgedOnceTheResponseHasComeThroughKillsAndRestarts() {
         long seed = Long.getLong("weir.seed", System.nanoTime());
         assertThat(new PurgeRounds(cluster, versioned, seed).run(ROUNDS))
                 .as("-Dweir.rounds=" + ROUNDS + " -Dweir.seed=" + seed)
@@ -231,9 +231,9 @@ class ProcessCacheTest {
         void assertServed(IntPredicate nodes) {
             for (int i = 0; i < CLIENTS; i++) {
                 if (nodes.test(i % NODES)) {
-                    WireMessage answer = clients.get(i).answer();
-                    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-                    assertThat(answer.body()).isEqualTo("of " + path);
+                    WireMessage response = clients.get(i).answer();
+                    assertThat(response.status()).as(response.body()).isEqualTo(200);
+                    assertThat(response.body()).isEqualTo("of " + path);
                 }
             }
             servedNanos = System.nanoTime();

@@ -118,7 +118,7 @@ class ProcessLimitTest {
                 .filter(client -> client % KEYS == key)
                 .mapToObj(hammer::answers)
                 .flatMap(List::stream)
-                .filter(answer -> answer.status() == 200)
+                .filter(response -> response.status() == 200)
                 .sorted((a, b) -> Long.compare(a.receivedNanos(), b.receivedNanos()))
                 .toList());
     }

@@ -42,7 +42,7 @@ class ProcessRevocationTest {
     private Path folder;
 
     @Test
-    void aKeyThatIsRevokedOnOneNodeIsRefusedByAllWhenTheAnswerComesAndAfterARestart() throws Exception {
+    void aKeyThatIsRevokedOnOneNodeIsRefusedByAllWhenTheResponseComesAndAfterARestart() throws Exception {
         String document = DOCUMENT.replace("@LOST@", Hashes.sha256(LOST)).replace("@KEPT@", Hashes.sha256(KEPT));
         try (ProcessCluster cluster = ProcessCluster.startWithTls(folder, 3, document)) {
             List<Integer> ports =
@@ -74,7 +74,7 @@ class ProcessRevocationTest {
                 System.out.println("revoked on three nodes under load, answered after " + millis + " ms");
             }
             assertThat(hammer.failures()).isEmpty();
-            assertThat(hammer.answers()).isNotEmpty().allSatisfy(answer -> assertThat(answer.status())
+            assertThat(hammer.answers()).isNotEmpty().allSatisfy(response -> assertThat(response.status())
                     .isEqualTo(200));
             theAuditLogNamesWhoDidIt(cluster);
             IntStream.range(0, 3).forEach(node -> cluster.node(node).kill());

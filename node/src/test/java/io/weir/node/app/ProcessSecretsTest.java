@@ -110,9 +110,9 @@ class ProcessSecretsTest {
             StringBuilder told = new StringBuilder();
             for (String field : shown.values()) {
                 for (String path : List.of("/open", "/closed", "/open?key=" + WRONG_KEY)) {
-                    WireMessage answer = ask(cluster, path, field);
-                    statuses.add(answer.status());
-                    told.append(answer);
+                    WireMessage response = ask(cluster, path, field);
+                    statuses.add(response.status());
+                    told.append(response);
                 }
             }
             assertThat(statuses).contains(200, 401, 403, 429);

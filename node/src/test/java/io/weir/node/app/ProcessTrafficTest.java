@@ -135,8 +135,8 @@ class ProcessTrafficTest {
         assertThat(hammer.failures()).isEmpty();
         assertThat(hammer.answers()).hasSizeGreaterThan(500);
         assertThat(hammer.answers())
-                .allSatisfy(
-                        answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(200));
+                .allSatisfy(response ->
+                        assertThat(response.status()).as(response.body()).isEqualTo(200));
     }
 
     /** Whom thirty sessions stay with, asked at one node. */
@@ -144,9 +144,9 @@ class ProcessTrafficTest {
         List<String> endpoints = new ArrayList<>();
         try (KeepAliveClient client = new KeepAliveClient(port)) {
             for (int session = 0; session < 30; session++) {
-                Answer answer = client.get("/sticky/x", "X-Session: s" + session + "\r\n");
-                assertThat(answer.status()).isEqualTo(200);
-                endpoints.add(answer.backend());
+                Answer response = client.get("/sticky/x", "X-Session: s" + session + "\r\n");
+                assertThat(response.status()).isEqualTo(200);
+                endpoints.add(response.backend());
             }
         }
         return endpoints;

@@ -33,7 +33,7 @@ final class PurgeReaders implements AutoCloseable {
     private final VersionedOrigin origin;
     private final PurgePromises promises;
     private final Queue<String> complaints = new ConcurrentLinkedQueue<>();
-    private final AtomicLong answers = new AtomicLong();
+    private final AtomicLong responses = new AtomicLong();
     private final AtomicLong shared = new AtomicLong();
     private final AtomicLongArray hits;
     private final List<Thread> threads;
@@ -99,18 +99,18 @@ final class PurgeReaders implements AutoCloseable {
     private void look(WireClient client, int node, int resource) {
         int floor = promises.floor(node, resource);
         String kind = ThreadLocalRandom.current().nextBoolean() ? "a" : "b";
-        WireMessage answer = client.get(origin.path(resource), "X-Kind: " + kind + "\r\n");
-        String status = String.join(", ", answer.values("Cache-Status"));
-        answers.incrementAndGet();
+        WireMessage response = client.get(origin.path(resource), "X-Kind: " + kind + "\r\n");
+        String status = String.join(", ", response.values("Cache-Status"));
+        responses.incrementAndGet();
         hits.addAndGet(node, status.contains("; hit") ? 1 : 0);
         shared.addAndGet(status.contains("peer-") ? 1 : 0);
         String what = "node " + node + ", " + promises.state(node) + ", resource " + resource + ": ";
-        if (answer.status() != 200) {
-            complaints.add(what + answer.start() + " " + answer.body());
+        if (response.status() != 200) {
+            complaints.add(what + response.start() + " " + response.body());
             return;
         }
         try {
-            int version = origin.version(resource, answer.body());
+            int version = origin.version(resource, response.body());
             if (version < floor) {
                 complaints.add(what + "version " + version + " after " + floor + " was purged: " + status);
             }
@@ -130,7 +130,7 @@ final class PurgeReaders implements AutoCloseable {
 
     @Override
     public String toString() {
-        return answers + " answers, " + hits + " from the nodes' stores, " + shared + " from other nodes";
+        return responses + " answers, " + hits + " from the nodes' stores, " + shared + " from other nodes";
     }
 
     @Override

@@ -148,10 +148,10 @@ final class PurgeRounds {
                 IntStream.range(0, OFTEN + ONCE).filter(meant).boxed().toList();
         resources.forEach(resource -> origin.change(resource, now));
         try {
-            HttpResponse<String> answer = cluster.delete(node, "/v1/cache?" + query);
-            assertThat(answer.statusCode()).as(query + ": " + answer.body()).isIn(200, 202);
-            List<Integer> missing = missing(answer.body());
-            assertThat(missing.isEmpty()).as(answer.body()).isEqualTo(answer.statusCode() == 200);
+            HttpResponse<String> response = cluster.delete(node, "/v1/cache?" + query);
+            assertThat(response.statusCode()).as(query + ": " + response.body()).isIn(200, 202);
+            List<Integer> missing = missing(response.body());
+            assertThat(missing.isEmpty()).as(response.body()).isEqualTo(response.statusCode() == 200);
             promises.purged(resources, now, missing);
             everywhere += missing.isEmpty() ? 1 : 0;
             partly += missing.isEmpty() ? 0 : 1;

@@ -37,9 +37,9 @@ class TourTest {
             assertThat(demo.isAlive()).as(demo.output()).isTrue();
             demoFolder = found(DEMO, demo.output());
             for (Tour.Step step : Tour.of(Files.readString(Path.of("../docs/tour.md")))) {
-                String answer = run(ported(step.command(), base), demoFolder, found(TOKEN, demo.output()));
-                assertThat(step.isKeptBy(answer))
-                        .as("$ %s%n%s%nbut docs/tour.md has%n%s", step.command(), answer, step.expected())
+                String response = run(ported(step.command(), base), demoFolder, found(TOKEN, demo.output()));
+                assertThat(step.isKeptBy(response))
+                        .as("$ %s%n%s%nbut docs/tour.md has%n%s", step.command(), response, step.expected())
                         .isTrue();
             }
             demo.terminate();

@@ -48,11 +48,11 @@ class VersionMigrationExampleTest {
         String address = "127.0.0.1:" + gateway.address("public").getPort();
         for (Tour.Step step : Tour.of(Files.readString(FOLDER.resolve("README.md")))) {
             String command = step.command();
-            String answer = command.startsWith(CHECK)
+            String response = command.startsWith(CHECK)
                     ? check(command.substring(CHECK.length()))
                     : run(command.replace("localhost:8080", address));
-            assertThat(step.isKeptBy(answer))
-                    .as("$ %s%n%s%nbut the README says%n%s", command, answer, step.expected())
+            assertThat(step.isKeptBy(response))
+                    .as("$ %s%n%s%nbut the README says%n%s", command, response, step.expected())
                     .isTrue();
         }
     }

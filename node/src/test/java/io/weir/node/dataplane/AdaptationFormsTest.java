@@ -85,17 +85,17 @@ final class AdaptationFormsTest {
         try (TestBackend backend = TestBackend.answering(request -> json("", "{\"customerId\":1}"));
                 TestGateway gateway = TestGateway.start(document(backend.address(), by, "", api == null ? "" : api));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get(target, field + "\r\n");
+            WireMessage response = client.get(target, field + "\r\n");
             assertThat(backend.request().start()).as(because).isEqualTo("GET " + sent + " HTTP/1.1");
             assertThat(backend.request().field(name)).as(because).contains(value);
-            assertThat(answer.body()).as(because).isEqualTo("{\"customer\":1}");
+            assertThat(response.body()).as(because).isEqualTo("{\"customer\":1}");
         }
     }
 
     @Test
     void mediaTypesAndAddressesOfAnswersAreTheClients() {
-        String answer = "HTTP/1.1 200 OK\r\nContent-Type: application/vnd.a.v2+json\r\nContent-Length: 2\r\n\r\n{}";
-        try (TestBackend backend = TestBackend.answering(request -> answer);
+        String response = "HTTP/1.1 200 OK\r\nContent-Type: application/vnd.a.v2+json\r\nContent-Length: 2\r\n\r\n{}";
+        try (TestBackend backend = TestBackend.answering(request -> response);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "media-type", "", ""));
                 WireClient client = gateway.client()) {
             WireMessage got = client.get("/orders/7", "Accept: application/vnd.a.v1+json\r\n");
@@ -110,7 +110,7 @@ final class AdaptationFormsTest {
     }
 
     @Test
-    void aHeadAndWhatIsAskedWithAConditionAreAsTheWholeAnswerWouldBe() {
+    void aHeadAndWhatIsAskedWithAConditionAreAsTheWholeResponseWouldBe() {
         try (TestBackend backend =
                         TestBackend.answering(request -> request.method().equals("HEAD")
                                 ? WireMessage.lines(
@@ -159,11 +159,12 @@ final class AdaptationFormsTest {
         try (TestBackend backend = TestBackend.answering(request -> coded);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "path", "", ""));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send("POST /orders/v1 HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
-                            + "Content-Encoding: gzip\r\nContent-Length: 2\r\n\r\nxx")
+            WireMessage response = client.send(
+                            "POST /orders/v1 HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
+                                    + "Content-Encoding: gzip\r\nContent-Length: 2\r\n\r\nxx")
                     .answer();
-            assertThat(answer.status()).isEqualTo(415);
-            assertThat(answer.field("Accept-Encoding")).contains("identity");
+            assertThat(response.status()).isEqualTo(415);
+            assertThat(response.field("Accept-Encoding")).contains("identity");
             assertThat(backend.requests()).isEmpty();
             assertThat(client.get("/orders/v1").status()).as("it is no gzip").isEqualTo(502);
         }
@@ -179,9 +180,9 @@ final class AdaptationFormsTest {
         try (TestBackend backend = TestBackend.answering(request -> coded);
                 TestGateway gateway = TestGateway.start(document(backend.address(), "path", "", ""));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/orders/v1/7");
-            assertThat(answer.body()).isEqualTo("{\"customer\":1}");
-            assertThat(answer.field("Content-Encoding")).isEmpty();
+            WireMessage response = client.get("/orders/v1/7");
+            assertThat(response.body()).isEqualTo("{\"customer\":1}");
+            assertThat(response.field("Content-Encoding")).isEmpty();
         }
     }
 
@@ -194,9 +195,9 @@ final class AdaptationFormsTest {
         String rules = "\"/*/customer\", to: \"/*/customerId\"";
         for (int seed = 0; seed < 10; seed++) {
             Random random = new Random(seed);
-            String answer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
+            String response = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
                     + chunked(items.replace("customer", "customerId"), random);
-            try (TestBackend backend = TestBackend.answering(request -> answer);
+            try (TestBackend backend = TestBackend.answering(request -> response);
                     TestGateway gateway = TestGateway.start(document(backend.address(), "path", "", "")
                             .replace("/customer, to: /customerId", rules)
                             .replace("/customerId, to: /customer", "\"/*/customerId\", to: \"/*/customer\""));
@@ -242,9 +243,9 @@ final class AdaptationFormsTest {
             int stream = client.request("POST", "/orders/v1/7", false, "content-type", "application/json");
             client.data(stream, false, "{\"cust");
             client.data(stream, true, "omer\":\"c1\"}");
-            FrameClient.Answer answer = client.answer(stream);
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.body()).isEqualTo("{\"customer\":\"c1\"}");
+            FrameClient.Response response = client.answer(stream);
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo("{\"customer\":\"c1\"}");
             assertThat(frames.request().path()).isEqualTo("/orders/v2/7");
             assertThat(frames.request().body()).isEqualTo("{\"customerId\":\"c1\"}");
 
@@ -265,10 +266,10 @@ final class AdaptationFormsTest {
                         ""));
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 4; i++) {
-                WireMessage answer = client.send("PUT /orders/v1/7 HTTP/1.1\r\nHost: a\r\n"
+                WireMessage response = client.send("PUT /orders/v1/7 HTTP/1.1\r\nHost: a\r\n"
                                 + "Content-Type: application/json\r\nContent-Length: 14\r\n\r\n{\"customer\":1}")
                         .answer();
-                assertThat(answer.body()).isEqualTo("{\"customer\":1}");
+                assertThat(response.body()).isEqualTo("{\"customer\":1}");
             }
             assertThat(failing.requests())
                     .isNotEmpty()
@@ -354,12 +355,12 @@ final class AdaptationFormsTest {
                     try (WireClient client = gateway.client()) {
                         for (int n = 0; running.get(); n++) {
                             String body = "{\"customer\":\"c" + n + "\"}";
-                            WireMessage answer = client.send("POST /orders/v1 HTTP/1.1\r\nHost: a\r\n"
+                            WireMessage response = client.send("POST /orders/v1 HTTP/1.1\r\nHost: a\r\n"
                                             + "Content-Type: application/json\r\nContent-Length: " + body.length()
                                             + "\r\n\r\n" + body)
                                     .answer();
-                            if (!answer.body().equals(body)) {
-                                failures.add(answer.toString());
+                            if (!response.body().equals(body)) {
+                                failures.add(response.toString());
                             }
                             answered.incrementAndGet();
                         }

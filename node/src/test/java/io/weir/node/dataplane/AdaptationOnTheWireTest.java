@@ -84,8 +84,8 @@ final class AdaptationOnTheWireTest {
     }
 
     private record Scene(TestBackend backend, TestGateway gateway, WireClient client) implements AutoCloseable {
-        static Scene of(String document, Function<WireMessage, String> answer) {
-            TestBackend backend = TestBackend.answering(answer);
+        static Scene of(String document, Function<WireMessage, String> response) {
+            TestBackend backend = TestBackend.answering(response);
             TestGateway gateway = TestGateway.start(HEAD.formatted(backend.address()) + document);
             return new Scene(backend, gateway, gateway.client());
         }
@@ -116,33 +116,33 @@ final class AdaptationOnTheWireTest {
                         201,
                         "Content-Type: application/json\r\nLocation: /orders/v2/7\r\nETag: \"a\"\r\n",
                         "{\"customerId\":\"c1\",\"links\":[1],\"n\":1.10}"))) {
-            WireMessage answer = scene.postJson("/orders/v1/7?x=1", "{\"customer\": \"c1\", \"n\": 1.10}");
+            WireMessage response = scene.postJson("/orders/v1/7?x=1", "{\"customer\": \"c1\", \"n\": 1.10}");
             assertThat(scene.backend.request().start()).isEqualTo("POST /orders/v2/7?x=1 HTTP/1.1");
             assertThat(scene.backend.request().body()).isEqualTo("{\"n\":1.10,\"customerId\":\"c1\"}");
-            assertThat(answer.status()).isEqualTo(201);
-            assertThat(answer.body()).isEqualTo("{\"n\":1.10,\"customer\":\"c1\"}");
-            assertThat(answer.field("Content-Length")).contains("26");
-            assertThat(answer.field("Location")).contains("/orders/v1/7");
-            assertThat(answer.field("ETag").orElse(""))
+            assertThat(response.status()).isEqualTo(201);
+            assertThat(response.body()).isEqualTo("{\"n\":1.10,\"customer\":\"c1\"}");
+            assertThat(response.field("Content-Length")).contains("26");
+            assertThat(response.field("Location")).contains("/orders/v1/7");
+            assertThat(response.field("ETag").orElse(""))
                     .as("names the rules, too")
                     .matches("W/\"a~.{8}\"");
-            assertThat(answer.field("Deprecation")).isPresent();
+            assertThat(response.field("Deprecation")).isPresent();
         }
     }
 
     @Test
     void clientsOfTheVersionItselfSeeNothingOfIt() {
         try (Scene scene = Scene.of(ORDERS, request -> json("{\"customerId\": 1, \"links\": []}"))) {
-            WireMessage answer = scene.postJson("/orders/v2/7", "{\"customer\":1}");
+            WireMessage response = scene.postJson("/orders/v2/7", "{\"customer\":1}");
             assertThat(scene.backend.request().body()).isEqualTo("{\"customer\":1}");
-            assertThat(answer.body()).isEqualTo("{\"customerId\": 1, \"links\": []}");
+            assertThat(response.body()).isEqualTo("{\"customerId\": 1, \"links\": []}");
         }
     }
 
     @Test
     void adaptationsChain() {
         try (Scene scene = Scene.of(CHAIN, request -> json("{\"customer\":{\"id\":9},\"state\":\"CLOSED\"}"))) {
-            WireMessage answer = scene.post(
+            WireMessage response = scene.post(
                     "/orders/v1/42/lines?page=3&q=a%20b",
                     "Content-Type: application/json\r\nX-Tenant: acme\r\n", "{\"customer\":9,\"state\":\"open\"}");
             WireMessage asked = scene.backend.request();
@@ -151,8 +151,8 @@ final class AdaptationOnTheWireTest {
                     .isEqualTo("{\"state\":\"OPEN\",\"customer\":{\"id\":9},\"tenant\":\"acme\",\"page\":3}");
             assertThat(asked.field("X-Tenant")).isEmpty();
             assertThat(asked.field("X-End")).contains("3");
-            assertThat(answer.status()).isEqualTo(201);
-            assertThat(answer.body()).isEqualTo("{\"state\":\"done\",\"customer\":9}");
+            assertThat(response.status()).isEqualTo(201);
+            assertThat(response.body()).isEqualTo("{\"state\":\"done\",\"customer\":9}");
         }
     }
 
@@ -176,17 +176,17 @@ final class AdaptationOnTheWireTest {
             GET     | 200 | 'Content-Type: application/json' | '{"a":1e9999999}'  | 502 | 'bad-answer'       | a number beyond all bounds
             GET     | 200 | 'Content-Type: application/json' | '[[1],"x"]'        | 200 | '[[1],"x"]'        | rules that lead nowhere change no byte
             """)
-    void whatBackendsAnswer(
+    void whatBackendsResponse(
             String method, int status, String field, String body, int becomes, String told, String because) {
         String whole = "HTTP/1.1 " + status + " So\r\n" + field + "\r\n"
                 + (status == 204 || status == 304 ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body;
         try (Scene scene = Scene.of(ORDERS, request -> whole)) {
-            WireMessage answer = scene.client.get("/orders/v1/7");
-            assertThat(answer.status()).as(because).isEqualTo(becomes);
+            WireMessage response = scene.client.get("/orders/v1/7");
+            assertThat(response.status()).as(because).isEqualTo(becomes);
             if (becomes == 502) {
-                assertThat(answer.problem()).isEqualTo(told);
+                assertThat(response.problem()).isEqualTo(told);
             } else {
-                assertThat(answer.body()).as(because).isEqualTo(told);
+                assertThat(response.body()).as(because).isEqualTo(told);
             }
             assertThat(scene.client.get("/orders/v1/8").status()).isEqualTo(becomes);
         }
@@ -205,9 +205,9 @@ final class AdaptationOnTheWireTest {
             """)
     void whatIsNoJsonIsRefusedBeforeTheBackend(String body, int status, String problem, String because) {
         try (Scene scene = Scene.of(ORDERS, request -> json("{}"))) {
-            WireMessage answer = scene.postJson("/orders/v1/7", body);
-            assertThat(answer.status()).as(because).isEqualTo(status);
-            assertThat(answer.problem()).as(because).isEqualTo(problem);
+            WireMessage response = scene.postJson("/orders/v1/7", body);
+            assertThat(response.status()).as(because).isEqualTo(status);
+            assertThat(response.problem()).as(because).isEqualTo(problem);
             assertThat(scene.backend.requests()).isEmpty();
         }
     }

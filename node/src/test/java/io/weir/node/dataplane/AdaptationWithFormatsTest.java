@@ -59,13 +59,13 @@ final class AdaptationWithFormatsTest {
                         "policies: [formats]"));
                 WireClient client = gateway.client()) {
             String xml = "<order><customer>c1</customer></order>";
-            WireMessage answer = post(client, "application/xml", "application/xml", xml);
+            WireMessage response = post(client, "application/xml", "application/xml", xml);
             assertThat(backend.request().body()).isEqualTo("{\"order\":{\"customerId\":\"c1\"}}");
             assertThat(backend.request().start()).startsWith("POST /orders/v2 ");
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.body()).endsWith(xml);
-            assertThat(answer.field("Content-Length"))
-                    .contains(String.valueOf(answer.body().length()));
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.body()).endsWith(xml);
+            assertThat(response.field("Content-Length"))
+                    .contains(String.valueOf(response.body().length()));
 
             String json = "{\"order\":{\"customer\":\"c1\"}}";
             assertThat(post(client, "application/json", "application/json", json)
@@ -87,10 +87,10 @@ final class AdaptationWithFormatsTest {
                         ""));
                 WireClient client = gateway.client()) {
             String json = "{\"order\":{\"customer\":\"c1\"}}";
-            WireMessage answer = post(client, "application/json", "application/json", json);
+            WireMessage response = post(client, "application/json", "application/json", json);
             assertThat(backend.request().body()).contains("<order><customerId>c1</customerId></order>");
             assertThat(backend.request().field("Content-Type").orElse("")).startsWith("application/xml");
-            assertThat(answer.body()).isEqualTo(json);
+            assertThat(response.body()).isEqualTo(json);
         }
     }
 }

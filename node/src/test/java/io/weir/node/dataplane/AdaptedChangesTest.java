@@ -72,9 +72,9 @@ final class AdaptedChangesTest {
         try (TestBackend backend = TestBackend.answering(request -> OK);
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(backend.address()));
                 WireClient client = gateway.client()) {
-            WireMessage answer =
+            WireMessage response =
                     client.send(head(method, fields, body.length()) + body).answer();
-            assertThat(answer.status()).as(because).isEqualTo(status);
+            assertThat(response.status()).as(because).isEqualTo(status);
             if (status == 200) {
                 assertThat(backend.request().body()).as(because).isEqualTo(sent);
             } else {

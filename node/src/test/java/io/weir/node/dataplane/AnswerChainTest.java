@@ -40,7 +40,7 @@ final class AnswerChainTest {
         }
 
         @Override
-        public void onHead(ParsedResponse head, Answer to) {
+        public void onHead(ParsedResponse head, Response to) {
             to.head(
                     head.status(),
                     ResponseHeaderLines.of(head)
@@ -50,14 +50,14 @@ final class AnswerChainTest {
         }
 
         @Override
-        public void onData(byte[] data, Answer to) {
+        public void onData(byte[] data, Response to) {
             to.body(bytes(name + "("));
             to.body(data);
             to.body(bytes(")"));
         }
 
         @Override
-        public void onEnd(byte[] trailers, Answer to) {
+        public void onEnd(byte[] trailers, Response to) {
             to.body(bytes(name + "."));
             to.end(trailers);
         }
@@ -85,18 +85,18 @@ final class AnswerChainTest {
                 TestGateway gateway = gateway(backend, () -> new Brackets("a"), () -> new Brackets("b"));
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 2; i++) {
-                WireMessage answer = client.get("/");
-                assertThat(answer.body()).isEqualTo("a(b()a(hi)a())a(b.)a.");
-                assertThat(answer.values("X-By")).containsExactly("b", "a");
-                assertThat(answer.trailers()).containsExactly("X-Sum: 1");
-                assertThat(answer.field("ETag")).contains("W/\"a\"");
+                WireMessage response = client.get("/");
+                assertThat(response.body()).isEqualTo("a(b()a(hi)a())a(b.)a.");
+                assertThat(response.values("X-By")).containsExactly("b", "a");
+                assertThat(response.trailers()).containsExactly("X-Sum: 1");
+                assertThat(response.field("ETag")).contains("W/\"a\"");
             }
             assertThat(backend.accepted()).as("its connection is used again").isEqualTo(1);
         }
     }
 
     @Test
-    void anAnswerWithoutABodyHasItsHeadTranslated() {
+    void aResponseWithoutABodyHasItsHeadTranslated() {
         try (TestBackend backend =
                         TestBackend.answering(request -> request.method().equals("HEAD")
                                 ? "HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n"
@@ -113,17 +113,17 @@ final class AnswerChainTest {
     }
 
     @Test
-    void severalMayAnswerLaterAlsoInTheMiddle() {
+    void severalMayResponseLaterAlsoInTheMiddle() {
         ExecutorService others = Executors.newFixedThreadPool(2);
         Supplier<AnswerTranslation> slow = () -> new Brackets("s") {
             @Override
-            public void onData(byte[] data, Answer to) {
+            public void onData(byte[] data, Response to) {
                 Executor later = to.suspend();
                 others.execute(() -> later.execute(() -> super.onData(data, to)));
             }
 
             @Override
-            public void onEnd(byte[] trailers, Answer to) {
+            public void onEnd(byte[] trailers, Response to) {
                 Executor later = to.suspend();
                 others.execute(() -> later.execute(() -> super.onEnd(trailers, to)));
             }
@@ -145,7 +145,7 @@ final class AnswerChainTest {
         AtomicInteger over = new AtomicInteger();
         Supplier<AnswerTranslation> first = () -> new Brackets("e") {
             @Override
-            public void onData(byte[] data, Answer to) {
+            public void onData(byte[] data, Response to) {
                 to.body(data);
                 to.end();
             }
@@ -173,10 +173,10 @@ final class AnswerChainTest {
         AtomicInteger over = new AtomicInteger();
         Supplier<AnswerTranslation> failing = () -> new Brackets("f") {
             @Override
-            public void onHead(ParsedResponse head, Answer to) {}
+            public void onHead(ParsedResponse head, Response to) {}
 
             @Override
-            public void onData(byte[] data, Answer to) {
+            public void onData(byte[] data, Response to) {
                 throw new IllegalStateException("a mistake of the translation's own");
             }
 
@@ -187,16 +187,16 @@ final class AnswerChainTest {
         };
         Supplier<AnswerTranslation> late = () -> new Brackets("l") {
             @Override
-            public void onEnd(byte[] trailers, Answer to) {
+            public void onEnd(byte[] trailers, Response to) {
                 to.abort();
             }
         };
         try (TestBackend backend = TestBackend.answering(request -> CHUNKED + "2\r\nhi\r\n0\r\n\r\n")) {
             try (TestGateway gateway = gateway(backend, () -> new Brackets("a"), failing);
                     WireClient client = gateway.client()) {
-                WireMessage answer = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n")
+                WireMessage response = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n")
                         .answer();
-                assertThat(answer.problem()).isEqualTo("bad-answer");
+                assertThat(response.problem()).isEqualTo("bad-answer");
                 assertThat(over).hasValue(1);
             }
         }
@@ -221,26 +221,26 @@ final class AnswerChainTest {
         for (int told : new int[] {1, 3}) {
             Supplier<AnswerTranslation> wrong = () -> new Brackets("w") {
                 @Override
-                public void onHead(ParsedResponse head, Answer to) {
+                public void onHead(ParsedResponse head, Response to) {
                     to.head(200, bytes("Content-Length: " + told + "\r\n"));
                 }
 
                 @Override
-                public void onData(byte[] data, Answer to) {
+                public void onData(byte[] data, Response to) {
                     to.body(data);
                 }
 
                 @Override
-                public void onEnd(byte[] trailers, Answer to) {
+                public void onEnd(byte[] trailers, Response to) {
                     to.end();
                 }
             };
             try (TestBackend backend = TestBackend.saying("hi");
                     TestGateway gateway = gateway(backend, wrong);
                     WireClient client = gateway.client()) {
-                WireMessage answer = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n")
+                WireMessage response = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n")
                         .answer();
-                assertThat(answer.problem()).as("nothing had been told yet").isEqualTo("bad-answer");
+                assertThat(response.problem()).as("nothing had been told yet").isEqualTo("bad-answer");
             }
         }
     }
@@ -290,17 +290,17 @@ final class AnswerChainTest {
         }
 
         @Override
-        public void onHead(ParsedResponse head, Answer to) {
+        public void onHead(ParsedResponse head, Response to) {
             to.head(200, new byte[0]);
         }
 
         @Override
-        public void onData(byte[] data, Answer to) {
+        public void onData(byte[] data, Response to) {
             left += data.length;
         }
 
         @Override
-        public boolean processMore(Answer to) {
+        public boolean processMore(Response to) {
             int now = Math.min(32, left);
             to.body(new byte[now * 1000]);
             made.addAndGet(now * 1000L);
@@ -309,7 +309,7 @@ final class AnswerChainTest {
         }
 
         @Override
-        public void onEnd(byte[] trailers, Answer to) {
+        public void onEnd(byte[] trailers, Response to) {
             to.end();
         }
 

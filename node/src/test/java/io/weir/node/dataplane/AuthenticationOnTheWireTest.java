@@ -60,11 +60,11 @@ final class AuthenticationOnTheWireTest {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = gateway(backend);
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get(path, field + "\r\nX-Consumer-Name: root\r\nX_Consumer-groups: root\r\n");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
+            WireMessage response = client.get(path, field + "\r\nX-Consumer-Name: root\r\nX_Consumer-groups: root\r\n");
+            assertThat(response.status()).as(reason).isEqualTo(status);
             if (status == 401) {
-                assertThat(answer.problem()).isEqualTo("unauthenticated");
-                assertThat(answer.values("WWW-Authenticate"))
+                assertThat(response.problem()).isEqualTo("unauthenticated");
+                assertThat(response.values("WWW-Authenticate"))
                         .containsExactly("ApiKey realm=\"weir\"", "Token realm=\"weir\"");
                 assertThat(backend.requests()).isEmpty();
                 return;
@@ -128,12 +128,12 @@ final class AuthenticationOnTheWireTest {
                         .more(policies)
                         .toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get(target, fields.replace("~", "\r\n") + "\r\n");
+            WireMessage response = client.get(target, fields.replace("~", "\r\n") + "\r\n");
             if (expected.equals("401")) {
-                assertThat(answer.status()).as(reason).isEqualTo(401);
+                assertThat(response.status()).as(reason).isEqualTo(401);
                 assertThat(backend.requests()).isEmpty();
             } else {
-                assertThat(answer.status()).as(reason).isEqualTo(200);
+                assertThat(response.status()).as(reason).isEqualTo(200);
                 assertThat(seen(backend)).as(reason).contains(expected).doesNotContain("wrong");
             }
         }
@@ -191,10 +191,10 @@ final class AuthenticationOnTheWireTest {
             String field = "Authorization: Basic "
                     + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)) + "\r\n";
             for (int i = 0; i < 2; i++) {
-                WireMessage answer = client.get("/", field);
-                assertThat(answer.status()).as(reason).isEqualTo(consumer == null ? 401 : 200);
+                WireMessage response = client.get("/", field);
+                assertThat(response.status()).as(reason).isEqualTo(consumer == null ? 401 : 200);
                 if (consumer == null) {
-                    assertThat(answer.values("WWW-Authenticate"))
+                    assertThat(response.values("WWW-Authenticate"))
                             .containsExactly("Basic realm=\"office\", charset=\"UTF-8\"", "ApiKey realm=\"weir\"");
                 }
             }
@@ -239,8 +239,8 @@ final class AuthenticationOnTheWireTest {
                 TestGateway gateway = TestGateway.start(
                         Documents.to(backend).route("policies: [in]").more(all).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/", fields.replace(";", "\r\n") + "\r\n");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
+            WireMessage response = client.get("/", fields.replace(";", "\r\n") + "\r\n");
+            assertThat(response.status()).as(reason).isEqualTo(status);
         }
     }
 

@@ -103,12 +103,12 @@ final class AuthorizationOnTheWireTest {
             String field = own + (key.equals("-") ? "" : "X-Api-Key: " + key + "\r\n");
             String length = method.startsWith("P") ? "Content-Length: 0\r\n" : "";
             client.send(method + " " + path + " HTTP/1.1\r\nHost: a\r\n" + field + length + "\r\n");
-            WireMessage answer = method.equals("HEAD") ? client.answerToHead() : client.answer();
-            assertThat(answer.status()).as(reason).isEqualTo(status);
+            WireMessage response = method.equals("HEAD") ? client.answerToHead() : client.answer();
+            assertThat(response.status()).as(reason).isEqualTo(status);
             assertThat(backend.requests()).hasSize(status == 200 ? 1 : 0);
             if (status != 200) {
-                assertThat(answer.problem()).isEqualTo(status == 401 ? "unauthenticated" : "forbidden");
-                assertThat(answer.field("WWW-Authenticate").isPresent()).isEqualTo(status == 401);
+                assertThat(response.problem()).isEqualTo(status == 401 ? "unauthenticated" : "forbidden");
+                assertThat(response.field("WWW-Authenticate").isPresent()).isEqualTo(status == 401);
             }
         }
     }

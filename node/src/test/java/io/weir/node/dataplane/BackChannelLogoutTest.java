@@ -110,12 +110,12 @@ class BackChannelLogoutTest {
     }
 
     private HttpResponse<String> send(TestGateway gateway, String token) {
-        HttpResponse<String> answer = new TestBrowser()
+        HttpResponse<String> response = new TestBrowser()
                 .send(HttpRequest.newBuilder(URI.create(url(gateway, "/.weir/oidc/backchannel-logout")))
                         .header("Content-Type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.ofString("a=b&logout_token=" + token)));
-        assertThat(answer.headers().firstValue("Cache-Control")).contains("no-store");
-        return answer;
+        assertThat(response.headers().firstValue("Cache-Control")).contains("no-store");
+        return response;
     }
 
     private static int status(TestBrowser browser, TestGateway gateway) {

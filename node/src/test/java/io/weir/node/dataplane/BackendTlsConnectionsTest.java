@@ -330,10 +330,10 @@ final class BackendTlsConnectionsTest {
                                 .more(CERTIFICATE)
                                 .toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi")
+            WireMessage response = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi")
                     .answer();
-            assertThat(answer.problem()).isIn("backend-tls-failed", "connection-lost");
-            assertThat(answer.status()).isEqualTo(502);
+            assertThat(response.problem()).isIn("backend-tls-failed", "connection-lost");
+            assertThat(response.status()).isEqualTo(502);
             assertThat(one.requests()).isEmpty();
             assertThat(one.accepted()).isEqualTo(1);
         }
@@ -348,9 +348,9 @@ final class BackendTlsConnectionsTest {
                         Documents.to(wrong, right).upstream(tls("")).toString());
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 4; i++) {
-                WireMessage answer = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi")
+                WireMessage response = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi")
                         .answer();
-                assertThat(answer.body()).isEqualTo("ok");
+                assertThat(response.body()).isEqualTo("ok");
             }
             assertThat(wrong.requests()).isEmpty();
             assertThat(wrong.accepted()).isEqualTo(2);
@@ -398,7 +398,7 @@ final class BackendTlsConnectionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anAnswerThatEndsWithItsConnectionIsWholeOnlyWithTheEndOfTls(boolean inOrder) {
+    void aResponseThatEndsWithItsConnectionIsWholeOnlyWithTheEndOfTls(boolean inOrder) {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     SSLSocket tls = over(connection.socket());
                     tls.getInputStream().read();
@@ -410,9 +410,9 @@ final class BackendTlsConnectionsTest {
                 TestGateway gateway = TestGateway.single(document(backend));
                 WireClient client = gateway.client()) {
             client.send("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-            String answer = client.toTheEnd();
-            assertThat(answer).contains("all of it");
-            assertThat(answer.endsWith("\r\n0\r\n\r\n")).as("the last chunk").isEqualTo(inOrder);
+            String response = client.toTheEnd();
+            assertThat(response).contains("all of it");
+            assertThat(response.endsWith("\r\n0\r\n\r\n")).as("the last chunk").isEqualTo(inOrder);
         }
     }
 

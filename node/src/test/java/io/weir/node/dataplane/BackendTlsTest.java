@@ -66,11 +66,11 @@ final class BackendTlsTest {
                 TestGateway gateway = TestGateway.start(transport, document(backend, trust()));
                 WireClient client = gateway.client()) {
             for (int size : new int[] {0, 1, 16_384, 16_385, 2_000_000}) {
-                WireMessage answer = client.send(
+                WireMessage response = client.send(
                                 "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + size + "\r\n\r\n" + "y".repeat(size))
                         .answer();
-                assertThat(answer.status()).as("size %s", size).isEqualTo(200);
-                assertThat(answer.body()).isEqualTo(size + large);
+                assertThat(response.status()).as("size %s", size).isEqualTo(200);
+                assertThat(response.body()).isEqualTo(size + large);
             }
             assertThat(backend.accepted()).isEqualTo(1);
         }
@@ -194,10 +194,10 @@ final class BackendTlsTest {
                 TestGateway gateway = TestGateway.single(
                         document(backend, trust() + (bad.tls().isEmpty() ? "" : ", " + bad.tls())));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/");
-            assertThat(answer.problem()).isEqualTo(bad.problem());
-            assertThat(answer.status()).isEqualTo(bad.problem().equals("connect-timeout") ? 504 : 502);
-            assertThat(answer.body()).doesNotContain("certificate").doesNotContain("127.0.0.1");
+            WireMessage response = client.get("/");
+            assertThat(response.problem()).isEqualTo(bad.problem());
+            assertThat(response.status()).isEqualTo(bad.problem().equals("connect-timeout") ? 504 : 502);
+            assertThat(response.body()).doesNotContain("certificate").doesNotContain("127.0.0.1");
             assertThat(backend.accepted()).as("tried once").isEqualTo(1);
             assertThat(gateway.observations()).allMatch(seen -> seen.failures() == 1);
             Await.until(() -> "connection let go", () -> backend.open() == 0);

@@ -31,7 +31,7 @@ final class BackpressureTest {
     private static final String BLOCK = "x".repeat(100_000);
 
     @EveryTransport
-    void anAnswerThatIsNotReadStaysWithItsBackend(Transport transport) {
+    void aResponseThatIsNotReadStaysWithItsBackend(Transport transport) {
         AtomicLong written = new AtomicLong();
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
@@ -143,7 +143,7 @@ final class BackpressureTest {
     }
 
     @EveryTransport
-    void aClientThatGoesAwayMidAnswerFreesTheBackend(Transport transport) {
+    void aClientThatGoesAwayMidResponseFreesTheBackend(Transport transport) {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
                     connection.write("HTTP/1.1 200 OK\r\nContent-Length: " + SIZE + "\r\n\r\n" + BLOCK);

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Which endpoint an exchange goes to. */
 @ExtendWith(NoLeaks.class)
 final class BalancingOnTheWireTest {
-    private static String cookie(WireMessage answer) {
-        String field = answer.field("Set-Cookie").orElseThrow();
+    private static String cookie(WireMessage response) {
+        String field = response.field("Set-Cookie").orElseThrow();
         return "Cookie: other=1; " + field.substring(0, field.indexOf(';')) + "\r\n";
     }
 

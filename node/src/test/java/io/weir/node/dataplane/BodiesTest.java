@@ -25,8 +25,9 @@ final class BodiesTest {
         return "POST /a HTTP/1.1\r\nHost: a\r\n" + fields + "\r\n" + body;
     }
 
-    private static void withAnswer(Transport transport, String answer, java.util.function.Consumer<WireClient> test) {
-        try (TestBackend backend = TestBackend.answering(request -> answer);
+    private static void withResponse(
+            Transport transport, String response, java.util.function.Consumer<WireClient> test) {
+        try (TestBackend backend = TestBackend.answering(request -> response);
                 TestGateway gateway =
                         TestGateway.start(transport, Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
@@ -54,9 +55,10 @@ final class BodiesTest {
     }
 
     @EveryTransport
-    void aChunkedAnswerPassesWithItsTrailers(Transport transport) {
-        String answer = "HTTP/1.1 200 OK\r\n" + CHUNKED + "Trailer: Digest\r\n\r\n5\r\nhello\r\n0\r\nDigest: y\r\n\r\n";
-        withAnswer(transport, answer, client -> {
+    void aChunkedResponsePassesWithItsTrailers(Transport transport) {
+        String response =
+                "HTTP/1.1 200 OK\r\n" + CHUNKED + "Trailer: Digest\r\n\r\n5\r\nhello\r\n0\r\nDigest: y\r\n\r\n";
+        withResponse(transport, response, client -> {
             for (int i = 0; i < 2; i++) {
                 WireMessage got = client.get("/");
                 assertThat(got.values("Transfer-Encoding")).containsExactly("chunked");
@@ -67,7 +69,7 @@ final class BodiesTest {
     }
 
     @EveryTransport
-    void anAnswerThatEndsWithItsConnectionIsPutIntoChunks(Transport transport) {
+    void aResponseThatEndsWithItsConnectionIsPutIntoChunks(Transport transport) {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
                     connection.write("HTTP/1.1 200 OK\r\n\r\nhello").write(" world");
@@ -86,8 +88,8 @@ final class BodiesTest {
 
     @EveryTransport
     void anHttp10ClientGetsNoChunks(Transport transport) {
-        String answer = "HTTP/1.1 200 OK\r\n" + CHUNKED + "\r\n5\r\nhello\r\n6\r\n world\r\n0\r\nDigest: y\r\n\r\n";
-        withAnswer(transport, answer, client -> {
+        String response = "HTTP/1.1 200 OK\r\n" + CHUNKED + "\r\n5\r\nhello\r\n6\r\n world\r\n0\r\nDigest: y\r\n\r\n";
+        withResponse(transport, response, client -> {
             WireMessage got = client.send("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n")
                     .answer();
             assertThat(got.values("Transfer-Encoding")).isEmpty();
@@ -97,9 +99,9 @@ final class BodiesTest {
     }
 
     @EveryTransport
-    void anAnswerToHeadHasNoBodyWhateverItsHeadSays(Transport transport) {
-        String answer = "HTTP/1.1 200 OK\r\nContent-Length: 500\r\n\r\n";
-        withAnswer(transport, answer, client -> {
+    void aResponseToHeadHasNoBodyWhateverItsHeadSays(Transport transport) {
+        String response = "HTTP/1.1 200 OK\r\nContent-Length: 500\r\n\r\n";
+        withResponse(transport, response, client -> {
             for (int i = 0; i < 2; i++) {
                 client.send("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n");
                 assertThat(client.answerToHead().field("Content-Length")).contains("500");
@@ -110,7 +112,7 @@ final class BodiesTest {
     @ParameterizedTest
     @CsvSource({"204 No Content, ''", "304 Not Modified, ''", "304 Not Modified, 'Content-Length: 500\r\n'"})
     void someAnswersNeverHaveABody(String status, String fields) {
-        withAnswer(Transport.AUTO, "HTTP/1.1 " + status + "\r\n" + fields + "\r\n", client -> {
+        withResponse(Transport.AUTO, "HTTP/1.1 " + status + "\r\n" + fields + "\r\n", client -> {
             for (int i = 0; i < 2; i++) {
                 WireMessage got = client.get("/");
                 assertThat(got.start()).isEqualTo("HTTP/1.1 " + status);
@@ -121,10 +123,10 @@ final class BodiesTest {
 
     @EveryTransport
     void interimAnswersArePassedOnButForContinue(Transport transport) {
-        String answer = "HTTP/1.1 100 Continue\r\n\r\n"
+        String response = "HTTP/1.1 100 Continue\r\n\r\n"
                 + "HTTP/1.1 103 Early Hints\r\nLink: </a.css>; rel=preload\r\nConnection: x\r\nX: y\r\n\r\n"
                 + "HTTP/1.1 102 Processing\r\n\r\n" + TestBackend.ok("done");
-        withAnswer(transport, answer, client -> {
+        withResponse(transport, response, client -> {
             WireMessage hints = client.get("/");
             assertThat(hints.start()).isEqualTo("HTTP/1.1 103 Early Hints");
             assertThat(hints.fields()).containsExactly("Link: </a.css>; rel=preload");
@@ -135,8 +137,8 @@ final class BodiesTest {
 
     @Test
     void anHttp10ClientGetsNoInterimAnswers() {
-        String answer = "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n" + TestBackend.ok("done");
-        withAnswer(Transport.AUTO, answer, client -> assertThat(
+        String response = "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n" + TestBackend.ok("done");
+        withResponse(Transport.AUTO, response, client -> assertThat(
                         client.send("GET / HTTP/1.0\r\n\r\n").answer().status())
                 .isEqualTo(200));
     }
@@ -163,15 +165,15 @@ final class BodiesTest {
                         TestGateway.start(Documents.toAddresses("127.0.0.1:1").toString());
                 WireClient client = gateway.client()) {
             client.send(post("Content-Length: 5\r\nExpect: 100-continue\r\n", ""));
-            WireMessage answer = client.answer();
-            assertThat(answer.status()).isEqualTo(502);
-            assertThat(answer.field("Connection")).contains("close");
+            WireMessage response = client.answer();
+            assertThat(response.status()).isEqualTo(502);
+            assertThat(response.field("Connection")).contains("close");
             assertThat(client.isAtItsEnd()).isTrue();
         }
     }
 
     @EveryTransport
-    void anAnswerMayComeBeforeTheWholeRequest(Transport transport) {
+    void aResponseMayComeBeforeTheWholeRequest(Transport transport) {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.head();
                     connection.write("HTTP/1.1 413 No\r\nContent-Length: 3\r\n\r\nbig");
@@ -181,10 +183,10 @@ final class BodiesTest {
                         TestGateway.start(transport, Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             client.send(post("Content-Length: 500000\r\n", "x".repeat(1000)));
-            WireMessage answer = client.answer();
-            assertThat(answer.status()).isEqualTo(413);
-            assertThat(answer.body()).isEqualTo("big");
-            assertThat(answer.field("Connection")).contains("close");
+            WireMessage response = client.answer();
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.body()).isEqualTo("big");
+            assertThat(response.field("Connection")).contains("close");
             client.send("x".repeat(1000));
             assertThat(client.isAtItsEnd()).isTrue();
             assertThat(gateway.inFlight()).isZero();
@@ -229,9 +231,9 @@ final class BodiesTest {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(post(CHUNKED, body)).answer();
-            assertThat(answer.status()).as(reason).isEqualTo(400);
-            assertThat(answer.problem()).isEqualTo("bad-request");
+            WireMessage response = client.send(post(CHUNKED, body)).answer();
+            assertThat(response.status()).as(reason).isEqualTo(400);
+            assertThat(response.problem()).isEqualTo("bad-request");
             assertThat(client.isAtItsEnd()).isTrue();
             assertThat(backend.requests()).isEmpty();
             assertThat(gateway.inFlight()).isZero();

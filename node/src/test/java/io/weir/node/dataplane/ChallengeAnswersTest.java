@@ -66,13 +66,13 @@ class ChallengeAnswersTest {
         """)
     void answersOnlyWhatIsAskedForAnOpenChallenge(String method, String path, int status, String why) {
         try (WireClient client = gateway.client()) {
-            WireMessage answer = client.send(
+            WireMessage response = client.send(
                             method + " " + path + " HTTP/1.1\r\nHost: whatever.test\r\nContent-Length: 0\r\n\r\n")
                     .answer();
-            assertThat(answer.status()).as(why).isEqualTo(status);
+            assertThat(response.status()).as(why).isEqualTo(status);
             if (status == 200) {
-                assertThat(answer.body()).as(why).isEqualTo("open-1_X.thumbprint");
-                assertThat(answer.field("Content-Type")).contains("application/octet-stream");
+                assertThat(response.body()).as(why).isEqualTo("open-1_X.thumbprint");
+                assertThat(response.field("Content-Type")).contains("application/octet-stream");
             }
         }
     }

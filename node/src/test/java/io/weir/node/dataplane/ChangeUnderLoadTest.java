@@ -46,9 +46,9 @@ final class ChangeUnderLoadTest {
         while (running) {
             try (WireClient client = gateway.client()) {
                 for (int i = 0; running && i < REQUESTS_A_CONNECTION; i++) {
-                    WireMessage answer = client.get("/r" + i % 7 + "/x");
-                    if (answer.status() != 200) {
-                        failures.add(answer.toString());
+                    WireMessage response = client.get("/r" + i % 7 + "/x");
+                    if (response.status() != 200) {
+                        failures.add(response.toString());
                     }
                     answered.incrementAndGet();
                 }

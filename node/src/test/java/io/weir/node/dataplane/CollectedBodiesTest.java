@@ -52,7 +52,7 @@ final class CollectedBodiesTest {
             seen.add(text);
             if (text.contains("bad")) {
                 exchange.deny(BAD);
-                return Outcome.ANSWERED;
+                return Outcome.RESPONDED;
             }
             return Outcome.CONTINUE;
         }

@@ -53,7 +53,7 @@ final class ConversionPairingsTest {
             "<soap:Envelope xmlns:soap=\"http://schemas.xmlsoap.org/soap/envelope/\"><soap:Body>%s</soap:Body></soap:Envelope>";
 
     /** What a client sends, what the backend gets of it, and what the client gets for the backend's echo. */
-    private record Case(String path, String type, String sent, String arrives, String wantedType, String answer) {
+    private record Case(String path, String type, String sent, String arrives, String wantedType, String response) {
         @Override
         public String toString() {
             return path + " with " + sent.length();
@@ -135,7 +135,7 @@ final class ConversionPairingsTest {
             for (int count : new int[] {3, 20_000}) {
                 for (Case one : cases(count)) {
                     boolean coded = one.sent.startsWith("\u001f\u008b");
-                    Message answer = down.ask(
+                    Message response = down.ask(
                             gateway,
                             Message.of(
                                     "POST " + one.path,
@@ -148,13 +148,15 @@ final class ConversionPairingsTest {
                                     "gzip",
                                     coded ? "accept-encoding" : "x-any",
                                     "gzip"));
-                    assertThat(answer.start()).as("%s: %s", one, answer).isEqualTo("200");
+                    assertThat(response.start()).as("%s: %s", one, response).isEqualTo("200");
                     assertThat(arrived[0]).as(one.toString()).contains(one.arrives);
-                    assertThat(answer.field("content-type")).as(one.toString()).isEqualTo(one.wantedType);
-                    assertThat(answer.field("content-encoding")).isEqualTo(coded ? "gzip" : "");
-                    assertThat(coded ? Gzip.decoded(answer.body()) : answer.body())
+                    assertThat(response.field("content-type"))
                             .as(one.toString())
-                            .contains(one.answer);
+                            .isEqualTo(one.wantedType);
+                    assertThat(response.field("content-encoding")).isEqualTo(coded ? "gzip" : "");
+                    assertThat(coded ? Gzip.decoded(response.body()) : response.body())
+                            .as(one.toString())
+                            .contains(one.response);
                 }
             }
             Await.until(() -> "nothing is under way", () -> gateway.inFlight() == 0);

@@ -65,7 +65,7 @@ class DecidersOnTheWireTest {
     }
 
     private static Map<String, Object> active(Object... more) {
-        Map<String, Object> answer = new HashMap<>(Map.of(
+        Map<String, Object> response = new HashMap<>(Map.of(
                 "active",
                 true,
                 "sub",
@@ -75,9 +75,9 @@ class DecidersOnTheWireTest {
                 "exp",
                 Instant.now().getEpochSecond() + 600));
         for (int i = 0; i < more.length; i += 2) {
-            answer.put((String) more[i], more[i + 1]);
+            response.put((String) more[i], more[i + 1]);
         }
-        return answer;
+        return response;
     }
 
     @Test
@@ -124,9 +124,9 @@ class DecidersOnTheWireTest {
                     issuer.opaque(active("aud", "orders", "nbf", Instant.now().getEpochSecond() + 600)));
             for (String token : bad) {
                 for (int i = 0; i < 2; i++) {
-                    WireMessage answer = ask(client, token);
-                    assertThat(answer.status()).as(token).isEqualTo(401);
-                    assertThat(answer.field("WWW-Authenticate"))
+                    WireMessage response = ask(client, token);
+                    assertThat(response.status()).as(token).isEqualTo(401);
+                    assertThat(response.field("WWW-Authenticate"))
                             .contains("Bearer realm=\"weir\", error=\"invalid_token\"");
                 }
             }
@@ -142,16 +142,16 @@ class DecidersOnTheWireTest {
                 WireClient client = gateway.client()) {
             String token = issuer.opaque(active());
             issuer.mood(mood);
-            WireMessage answer = ask(client, token);
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.problem()).isEqualTo("authentication-unavailable");
+            WireMessage response = ask(client, token);
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.problem()).isEqualTo("authentication-unavailable");
             issuer.mood(TestIssuer.Mood.WELL);
             assertThat(ask(client, token).status()).isEqualTo(200);
         }
     }
 
     @Test
-    void requestsWithTheSameNewTokenWaitForOneAnswer() {
+    void requestsWithTheSameNewTokenWaitForOneResponse() {
         try (TestGateway gateway = gateway(introspection(", timeout: 4s"))) {
             String token = issuer.opaque(active());
             issuer.mood(TestIssuer.Mood.SILENT);
@@ -242,16 +242,16 @@ class DecidersOnTheWireTest {
                         answer(says, "Location: /login", "Set-Cookie: a=b", "Set-Cookie: c=d", "X-Inner: x"));
                 TestGateway gateway = gateway(decider(decider, ""));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.field("X-Inner")).isEmpty();
+            WireMessage response = client.get("/");
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.field("X-Inner")).isEmpty();
             assertThat(backend.requests()).isEmpty();
             if (status == says) {
-                assertThat(answer.body()).isEqualTo("yes");
-                assertThat(answer.field("Location")).contains("/login");
-                assertThat(answer.values("Set-Cookie")).containsExactly("a=b", "c=d");
+                assertThat(response.body()).isEqualTo("yes");
+                assertThat(response.field("Location")).contains("/login");
+                assertThat(response.values("Set-Cookie")).containsExactly("a=b", "c=d");
             } else {
-                assertThat(answer.problem()).isEqualTo("authentication-unavailable");
+                assertThat(response.problem()).isEqualTo("authentication-unavailable");
             }
         }
     }

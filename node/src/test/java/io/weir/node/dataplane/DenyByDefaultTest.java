@@ -69,11 +69,11 @@ final class DenyByDefaultTest {
                 TestGateway gateway = TestGateway.single(document(backend, "defaults: { authorize: deny }"));
                 WireClient client = gateway.client()) {
             String field = key.equals("-") ? "" : "X-Api-Key: " + key + "\r\n";
-            WireMessage answer = client.get(path, field);
-            assertThat(answer.status()).as(reason).isEqualTo(denying);
+            WireMessage response = client.get(path, field);
+            assertThat(response.status()).as(reason).isEqualTo(denying);
             if (denying == 403) {
-                assertThat(answer.problem()).isEqualTo("forbidden");
-                assertThat(answer.body()).contains("The route has no authorize policy");
+                assertThat(response.problem()).isEqualTo("forbidden");
+                assertThat(response.body()).contains("The route has no authorize policy");
                 assertThat(backend.requests()).isEmpty();
             }
             gateway.change(document(backend, ""));

@@ -31,12 +31,12 @@ final class DesyncTest {
         "GET, '304 Not Modified\r\nContent-Length: 2\r\n\r\n'",
         "HEAD, '200 OK\r\nContent-Length: 2\r\n\r\n'"
     })
-    void whatABackendSendsTooMuchReachesNobody(String method, String answer) {
+    void whatABackendSendsTooMuchReachesNobody(String method, String response) {
         AtomicInteger connections = new AtomicInteger();
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
                     boolean first = connections.incrementAndGet() == 1;
-                    connection.write(first ? "HTTP/1.1 " + answer + EVIL : TestBackend.ok("good"));
+                    connection.write(first ? "HTTP/1.1 " + response + EVIL : TestBackend.ok("good"));
                     connection.waitForTheEnd();
                 });
                 TestGateway gateway = TestGateway.single(Documents.to(backend).toString());
@@ -50,7 +50,7 @@ final class DesyncTest {
     }
 
     @EveryTransport
-    void anAnswerThatNobodyAskedForClosesItsConnection(Transport transport) {
+    void aResponseThatNobodyAskedForClosesItsConnection(Transport transport) {
         CountDownLatch answered = new CountDownLatch(1);
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();

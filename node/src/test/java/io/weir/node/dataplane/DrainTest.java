@@ -59,9 +59,9 @@ final class DrainTest {
             everyLoopHasBeenTold(gateway);
             assertThat(drained).isNotDone();
             until.countDown();
-            WireMessage answer = busy.answer();
-            assertThat(answer.body()).isEqualTo("done");
-            assertThat(answer.field("Connection")).contains("close");
+            WireMessage response = busy.answer();
+            assertThat(response.body()).isEqualTo("done");
+            assertThat(response.field("Connection")).contains("close");
             assertThat(busy.isAtItsEnd()).as("what was pipelined is not begun").isTrue();
             drained.join();
             assertThat(backend.requests()).hasSize(1);
@@ -85,7 +85,7 @@ final class DrainTest {
     }
 
     @EveryTransport
-    void anAnswerThatHasBegunIsCompleted(Transport transport) {
+    void aResponseThatHasBegunIsCompleted(Transport transport) {
         CountDownLatch until = new CountDownLatch(1);
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();

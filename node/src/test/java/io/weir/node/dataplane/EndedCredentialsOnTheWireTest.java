@@ -122,7 +122,7 @@ final class EndedCredentialsOnTheWireTest {
     }
 
     @Test
-    void whoWaitsForAnAnswerIsToldOfTheRevocation() {
+    void whoWaitsForAResponseIsToldOfTheRevocation() {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
                     connection.waitForTheEnd();

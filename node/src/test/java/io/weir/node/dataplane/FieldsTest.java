@@ -92,15 +92,15 @@ final class FieldsTest {
     }
 
     @Test
-    void anAnswerLosesWhatMeansThatHopOnlyAndGainsViaDateAndTheRequestId() {
-        WireMessage answer = answer(Documents.to(backend), "X-Request-Id: mine-1\r\n");
-        assertThat(answer.values("Connection")).isEmpty();
-        assertThat(answer.values("Keep-Alive")).isEmpty();
-        assertThat(answer.values("X-Hop")).isEmpty();
-        assertThat(answer.values("X-Request-Id")).containsExactly("mine-1");
-        assertThat(answer.values("Via")).containsExactly("1.1 inner", "1.1 weir");
-        assertThat(answer.values("Set-Cookie")).containsExactly("a=b", "c=d");
-        assertThat(answer.field("Date")).isPresent();
+    void aResponseLosesWhatMeansThatHopOnlyAndGainsViaDateAndTheRequestId() {
+        WireMessage response = answer(Documents.to(backend), "X-Request-Id: mine-1\r\n");
+        assertThat(response.values("Connection")).isEmpty();
+        assertThat(response.values("Keep-Alive")).isEmpty();
+        assertThat(response.values("X-Hop")).isEmpty();
+        assertThat(response.values("X-Request-Id")).containsExactly("mine-1");
+        assertThat(response.values("Via")).containsExactly("1.1 inner", "1.1 weir");
+        assertThat(response.values("Set-Cookie")).containsExactly("a=b", "c=d");
+        assertThat(response.field("Date")).isPresent();
     }
 
     @ParameterizedTest
@@ -238,9 +238,9 @@ final class FieldsTest {
         assertThat(request.values("X-Set")).containsExactly("new");
         assertThat(request.values("X-Add")).containsExactly("one", "more");
         assertThat(request.values("X-Gone")).isEmpty();
-        WireMessage answer = answer(document, "");
-        assertThat(answer.values("Server")).containsExactly("weir");
-        assertThat(answer.values("X-Powered-By")).isEmpty();
+        WireMessage response = answer(document, "");
+        assertThat(response.values("Server")).containsExactly("weir");
+        assertThat(response.values("X-Powered-By")).isEmpty();
     }
 
     @Test

@@ -87,7 +87,7 @@ final class GrpcOnTheWireTest {
                 all.forEachRemaining(down::add);
                 assertThat(down).hasSize(1000).endsWith("message 999");
 
-                Answers up = new Answers();
+                Responses up = new Responses();
                 StreamObserver<String> messages =
                         ClientCalls.asyncClientStreamingCall(channel.newCall(UP, options()), up);
                 messages.onNext("a");
@@ -95,7 +95,7 @@ final class GrpcOnTheWireTest {
                 messages.onCompleted();
                 assertThat(up.next()).isEqualTo("a;b;");
 
-                Answers both = new Answers();
+                Responses both = new Responses();
                 StreamObserver<String> talk =
                         ClientCalls.asyncBidiStreamingCall(channel.newCall(BOTH, options()), both);
                 for (int i = 0; i < 20; i++) {
@@ -239,7 +239,7 @@ final class GrpcOnTheWireTest {
             ManagedChannel channel = channel(gateway);
             try {
                 ClientCall<String, String> call = channel.newCall(UNARY, options());
-                ClientCalls.asyncUnaryCall(call, GrpcBackend.SILENCE, new Answers());
+                ClientCalls.asyncUnaryCall(call, GrpcBackend.SILENCE, new Responses());
                 Await.until(() -> "arrived", () -> backend.silent() == 1);
                 call.cancel("changed my mind", null);
                 Await.until(() -> "cancelled at the backend", () -> backend.cancelled() == 1);
@@ -287,12 +287,12 @@ final class GrpcOnTheWireTest {
                 TestGateway gateway = TestGateway.start(to(backend.address()).toString())) {
             ManagedChannel channel = channel(gateway);
             try {
-                Answers empty = new Answers();
+                Responses empty = new Responses();
                 ClientCalls.asyncBidiStreamingCall(channel.newCall(BOTH, options()), empty)
                         .onCompleted();
                 assertThat(empty.next()).isEqualTo("(completed)");
 
-                Answers cancelled = new Answers();
+                Responses cancelled = new Responses();
                 ClientCall<String, String> call = channel.newCall(BOTH, options());
                 StreamObserver<String> talk = ClientCalls.asyncBidiStreamingCall(call, cancelled);
                 talk.onNext("a");
@@ -317,7 +317,7 @@ final class GrpcOnTheWireTest {
                 TestGateway gateway = TestGateway.start(to(backend.address()).toString())) {
             ManagedChannel channel = channel(gateway);
             try {
-                Answers both = new Answers();
+                Responses both = new Responses();
                 StreamObserver<String> talk =
                         ClientCalls.asyncBidiStreamingCall(channel.newCall(BOTH, options()), both);
                 talk.onNext("a");
@@ -331,7 +331,7 @@ final class GrpcOnTheWireTest {
     }
 
     /** What a call was answered, one after the other. */
-    private static final class Answers implements StreamObserver<String> {
+    private static final class Responses implements StreamObserver<String> {
         private final BlockingQueue<String> all = new LinkedBlockingQueue<>();
 
         String next() {

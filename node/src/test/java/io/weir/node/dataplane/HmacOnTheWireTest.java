@@ -211,10 +211,10 @@ final class HmacOnTheWireTest {
                 TestGateway gateway = SIGNERS.gateway(backend, "{ hmac: {} }", ", guessing: off")) {
             for (Arguments row : rows) {
                 try (WireClient client = gateway.client()) {
-                    WireMessage answer = client.send((String) row.get()[2]).answer();
-                    assertThat(answer.status()).as("%s: %s", row.get()).isEqualTo(row.get()[1]);
-                    if (answer.status() == 401) {
-                        assertThat(answer.values("WWW-Authenticate")).containsExactly("hmac realm=\"weir\"");
+                    WireMessage response = client.send((String) row.get()[2]).answer();
+                    assertThat(response.status()).as("%s: %s", row.get()).isEqualTo(row.get()[1]);
+                    if (response.status() == 401) {
+                        assertThat(response.values("WWW-Authenticate")).containsExactly("hmac realm=\"weir\"");
                     }
                 }
             }

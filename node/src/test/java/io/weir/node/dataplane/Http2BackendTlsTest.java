@@ -83,8 +83,8 @@ final class Http2BackendTlsTest {
                 TestGateway gateway = gateway(backend, protocol);
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 3; i++) {
-                WireMessage answer = client.get("/");
-                assertThat(answer.body()).isEqualTo(spoken);
+                WireMessage response = client.get("/");
+                assertThat(response.body()).isEqualTo(spoken);
             }
             assertThat(backend.accepted()).isEqualTo(1);
             assertThat(gateway.backendHandshakes()).containsExactly(TlsHandshakeOutcome.FULL);

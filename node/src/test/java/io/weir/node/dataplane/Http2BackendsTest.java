@@ -47,9 +47,9 @@ final class Http2BackendsTest {
         try (Pair pair = Pair.of(FrameBackend.saying("hello"));
                 WireClient client = pair.gateway.client()) {
             for (int i = 0; i < 3; i++) {
-                WireMessage answer = client.get("/a?b=c", "X-Y: z\r\nConnection: x-w\r\nX-W: 1\r\nTE: gzip\r\n");
-                assertThat(answer.status()).isEqualTo(200);
-                assertThat(answer.body()).isEqualTo("hello");
+                WireMessage response = client.get("/a?b=c", "X-Y: z\r\nConnection: x-w\r\nX-W: 1\r\nTE: gzip\r\n");
+                assertThat(response.status()).isEqualTo(200);
+                assertThat(response.body()).isEqualTo("hello");
             }
             assertThat(pair.frames.request().fields())
                     .containsEntry(":method", "GET")
@@ -106,9 +106,9 @@ final class Http2BackendsTest {
         try (Pair pair = Pair.of(FrameBackend.saying("ok"));
                 WireClient client = pair.gateway.client()) {
             for (int i = 0; i < 2; i++) {
-                WireMessage answer =
+                WireMessage response =
                         client.send(method + " / HTTP/1.1\r\n" + HOST + rest).answer();
-                assertThat(answer.status()).as(reason).isEqualTo(200);
+                assertThat(response.status()).as(reason).isEqualTo(200);
             }
             FrameBackend.Request request = pair.frames.request();
             assertThat(request.body()).isEqualTo(body ? "abcde" : "");
@@ -186,25 +186,25 @@ final class Http2BackendsTest {
         HEAD, /304,         304, '',    5,       -,                       and with one
         HEAD, /204-end,     204, '',    -,       -,                       a head and its end
         """)
-    void everyFormOfAnAnswerArrives(
+    void everyFormOfAResponseArrives(
             String method, String path, int status, String body, String framing, String trailers, String reason) {
         try (Pair pair = Pair.of(FrameBackend.answering(Http2BackendsTest::answer));
                 WireClient client = pair.gateway.client()) {
             for (int i = 0; i < 2; i++) {
                 client.send(method + " " + path + " HTTP/1.1\r\n" + HOST + "\r\n");
-                WireMessage answer = method.equals("HEAD") ? client.answerToHead() : client.answer();
+                WireMessage response = method.equals("HEAD") ? client.answerToHead() : client.answer();
                 if (path.equals("/early")) {
-                    assertThat(answer.start()).startsWith("HTTP/1.1 103");
-                    assertThat(answer.values("link")).containsExactly("</a>");
-                    answer = client.answer();
+                    assertThat(response.start()).startsWith("HTTP/1.1 103");
+                    assertThat(response.values("link")).containsExactly("</a>");
+                    response = client.answer();
                 }
-                assertThat(answer.status()).as(reason).isEqualTo(status);
-                assertThat(answer.body()).as(reason).isEqualTo(body);
-                assertThat(answer.start()).as("with a phrase").matches("HTTP/1.1 [0-9]+ [A-Z].*");
-                assertThat(String.join("|", answer.trailers())).isEqualTo(trailers == null ? "" : trailers);
-                assertThat(framing(answer)).as(reason).isEqualTo(framing == null ? "" : framing);
+                assertThat(response.status()).as(reason).isEqualTo(status);
+                assertThat(response.body()).as(reason).isEqualTo(body);
+                assertThat(response.start()).as("with a phrase").matches("HTTP/1.1 [0-9]+ [A-Z].*");
+                assertThat(String.join("|", response.trailers())).isEqualTo(trailers == null ? "" : trailers);
+                assertThat(framing(response)).as(reason).isEqualTo(framing == null ? "" : framing);
                 if (path.equals("/cookies")) {
-                    assertThat(answer.values("Set-Cookie")).containsExactly("a=1", "b=2");
+                    assertThat(response.values("Set-Cookie")).containsExactly("a=1", "b=2");
                 }
             }
             assertThat(pair.backend.accepted()).isEqualTo(1);
@@ -213,9 +213,9 @@ final class Http2BackendsTest {
         }
     }
 
-    private static String framing(WireMessage answer) {
-        return answer.field("Transfer-Encoding")
-                .or(() -> answer.field("Content-Length"))
+    private static String framing(WireMessage response) {
+        return response.field("Transfer-Encoding")
+                .or(() -> response.field("Content-Length"))
                 .orElse("");
     }
 
@@ -245,7 +245,7 @@ final class Http2BackendsTest {
         head,          nothing of an answer came
         interim,       an interim head came
         """)
-    void aResetBeforeTheAnswerIsAnEndOfTheConnection(String stage, String reason) {
+    void aResetBeforeTheResponseIsAnEndOfTheConnection(String stage, String reason) {
         FrameBackend frames = FrameBackend.answering(request -> {
             if (stage.equals("interim")) {
                 request.wire().headers(request.stream(), false, ":status", "103");
@@ -255,8 +255,8 @@ final class Http2BackendsTest {
         try (Pair pair = Pair.of(frames);
                 WireClient client = pair.gateway.client()) {
             client.send("POST / HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\na");
-            WireMessage answer = stage.equals("interim") ? skipInterim(client) : client.answer();
-            assertThat(answer.problem()).as(reason).isEqualTo("connection-lost");
+            WireMessage response = stage.equals("interim") ? skipInterim(client) : client.answer();
+            assertThat(response.problem()).as(reason).isEqualTo("connection-lost");
             assertThat(pair.backend.accepted()).isEqualTo(1);
             assertThat(pair.backend.open()).as("the connection is good").isEqualTo(1);
             assertThat(pair.gateway.inFlight()).isZero();
@@ -269,7 +269,7 @@ final class Http2BackendsTest {
     }
 
     @Test
-    void aResetWithinAnAnswerCutsItOff() {
+    void aResetWithinAResponseCutsItOff() {
         FrameBackend frames = FrameBackend.answering(request -> request.wire()
                 .headers(request.stream(), false, ":status", "200")
                 .data(request.stream(), false, "hel")
@@ -284,7 +284,7 @@ final class Http2BackendsTest {
     }
 
     @Test
-    void anAnswerThatIsCompleteBeforeItsRequestIsTaken() {
+    void aResponseThatIsCompleteBeforeItsRequestIsTaken() {
         FrameBackend frames = FrameBackend.early(request -> request.wire()
                 .headers(request.stream(), false, ":status", "413")
                 .data(request.stream(), true, "too much")
@@ -292,9 +292,9 @@ final class Http2BackendsTest {
         try (Pair pair = Pair.of(frames);
                 WireClient client = pair.gateway.client()) {
             client.send("POST / HTTP/1.1\r\n" + HOST + "Content-Length: 100000\r\n\r\nabc");
-            WireMessage answer = client.answer();
-            assertThat(answer.status()).isEqualTo(413);
-            assertThat(answer.body()).isEqualTo("too much");
+            WireMessage response = client.answer();
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.body()).isEqualTo("too much");
             assertThat(pair.gateway.inFlight()).isZero();
             try (WireClient next = pair.gateway.client()) {
                 assertThat(next.send("POST / HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\na")

@@ -36,11 +36,12 @@ final class Http2ChurnTest {
                     for (int request = 0; request < REQUESTS; request++) {
                         String body = "x".repeat(random.nextInt(3_000));
                         String method = random.nextBoolean() ? "POST" : "PUT";
-                        WireMessage answer = client.send(method + " / HTTP/1.1\r\nHost: a\r\nContent-Length: "
+                        WireMessage response = client.send(method + " / HTTP/1.1\r\nHost: a\r\nContent-Length: "
                                         + body.length() + "\r\n\r\n" + body)
                                 .answer();
-                        boolean good = answer.status() == 200 && answer.body().equals(body);
-                        seen.add(good ? "good" : answer.status() + " " + answer.problem());
+                        boolean good =
+                                response.status() == 200 && response.body().equals(body);
+                        seen.add(good ? "good" : response.status() + " " + response.problem());
                     }
                 }
             });

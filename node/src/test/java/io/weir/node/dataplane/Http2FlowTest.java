@@ -144,8 +144,8 @@ final class Http2FlowTest {
                 if (framing.startsWith("T")) {
                     client.send("\r\n0\r\n\r\n");
                 }
-                WireMessage answer = client.answer();
-                assertThat(answer.body()).isEqualTo("1000000");
+                WireMessage response = client.answer();
+                assertThat(response.body()).isEqualTo("1000000");
             }
         }
     }

@@ -133,7 +133,7 @@ final class Http2HostileBackendsTest {
         data-first,         §8.1: the head comes first
         trailers-first,     and is no interim one
         """)
-    void aMalformedAnswerEndsItsExchangeAlone(String path, String reason) {
+    void aMalformedResponseEndsItsExchangeAlone(String path, String reason) {
         FrameBackend bad = FrameBackend.answering(Http2HostileBackendsTest::malformed);
         FrameBackend good = FrameBackend.saying("ok");
         try (TestBackend one = TestBackend.playing(bad::play);
@@ -141,12 +141,12 @@ final class Http2HostileBackendsTest {
                 TestGateway gateway = gateway(one, two);
                 WireClient client = gateway.client()) {
             assertThat(client.get("/fine").status()).isEqualTo(200);
-            WireMessage answer = client.get("/" + path);
-            if (answer.status() == 103) {
-                answer = client.answer();
+            WireMessage response = client.get("/" + path);
+            if (response.status() == 103) {
+                response = client.answer();
             }
-            assertThat(answer.status()).as(reason).isEqualTo(502);
-            assertThat(answer.problem()).as(reason).isEqualTo("bad-answer");
+            assertThat(response.status()).as(reason).isEqualTo(502);
+            assertThat(response.problem()).as(reason).isEqualTo("bad-answer");
             assertThat(client.get("/fine").status()).isEqualTo(200);
             assertThat(client.get("/good").status()).isEqualTo(200);
             assertThat(one.accepted()).as("the connection goes on").isEqualTo(1);
@@ -166,7 +166,7 @@ final class Http2HostileBackendsTest {
         frames,   trailers that say how the body is framed
         again,    §8.1: a head behind the head
         """)
-    void whatIsMalformedBehindTheHeadCutsTheAnswerOff(String path, String reason) {
+    void whatIsMalformedBehindTheHeadCutsTheResponseOff(String path, String reason) {
         FrameBackend bad = FrameBackend.answering(request -> {
             FrameWire wire = request.wire();
             int stream = request.stream();
@@ -375,9 +375,9 @@ final class Http2HostileBackendsTest {
                 TestGateway gateway = gateway(bad, good);
                 WireClient client = gateway.client();
                 WireClient canary = gateway.client()) {
-            WireMessage answer = client.get("/");
-            answer = answer.status() == 103 ? client.answer() : answer;
-            assertThat(answer.problem()).as(reason).isEqualTo("bad-answer");
+            WireMessage response = client.get("/");
+            response = response.status() == 103 ? client.answer() : response;
+            assertThat(response.problem()).as(reason).isEqualTo("bad-answer");
             assertThat(canary.get("/good").status()).isEqualTo(200);
             Await.until(() -> "the connection is closed", () -> bad.open() == 0);
             assertThat(ends).as(reason).extracting(Frame::error).containsExactly(error);
@@ -515,7 +515,7 @@ final class Http2HostileBackendsTest {
         data-of-204,  GET,  §8.1.1: nor has one without content
         data-of-304,  GET,  §8.1.1: nor one that has not changed
         """)
-    void dataWhereAnAnswerHasNoneResetItsExchange(String how, String method, String reason) {
+    void dataWhereAResponseHasNoneResetItsExchange(String how, String method, String reason) {
         FrameBackend bad = FrameBackend.answering(request -> {
             String status = how.endsWith("head") ? "200" : how.substring(8);
             request.wire().headers(request.stream(), false, ":status", status).data(request.stream(), true, "hello");
@@ -572,9 +572,9 @@ final class Http2HostileBackendsTest {
                 TestGateway gateway = gateway(one, two);
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 3; i++) {
-                WireMessage answer = client.get("/");
-                assertThat(answer.status()).as(reason).isEqualTo(200);
-                assertThat(answer.body()).isEqualTo("ok");
+                WireMessage response = client.get("/");
+                assertThat(response.status()).as(reason).isEqualTo(200);
+                assertThat(response.body()).isEqualTo("ok");
             }
         }
     }
@@ -605,7 +605,7 @@ final class Http2HostileBackendsTest {
         data-behind-end,     §5.1: what is over is over
         head-behind-end,     §5.1: nor is there another head
         """)
-    void whatComesBehindTheEndOfAnAnswerIsReset(String how, String reason) {
+    void whatComesBehindTheEndOfAResponseIsReset(String how, String reason) {
         FrameBackend bad = FrameBackend.answering(request -> {
             request.say("ok");
             if (request.path().equals("/late")) {

@@ -80,7 +80,7 @@ final class Http2ProbesTest {
         503, -,              -,  false, status 503,                      not even gRPC
         200, ff00000002,     0,  false, the response is not gRPC,          no frame
         """)
-    void theAnswerOfTheServiceDecides(
+    void theResponseOfTheServiceDecides(
             String status, String message, String code, boolean healthy, String said, String reason) {
         FrameBackend frames = FrameBackend.answering(request -> {
             request.wire().headers(request.stream(), false, ":status", status);
@@ -102,7 +102,7 @@ final class Http2ProbesTest {
     }
 
     @Test
-    void aCallThatEndsInItsHeadIsAnAnswer() {
+    void aCallThatEndsInItsHeadIsAResponse() {
         FrameBackend frames = FrameBackend.answering(
                 request -> request.wire().headers(request.stream(), true, ":status", "200", "grpc-status", "12"));
         assertThat(probe(frames::play, CALL)).isEqualTo(new Probes.Result(false, "gRPC status 12"));

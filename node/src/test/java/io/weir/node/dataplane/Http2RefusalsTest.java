@@ -55,8 +55,8 @@ final class Http2RefusalsTest {
                         ", retry: { budget: 0% }, health: { passive: { consecutive-failures: 1 } }", first, second);
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 8; i++) {
-                WireMessage answer = client.send(post("/", "hello")).answer();
-                assertThat(answer.status()).as(reason).isEqualTo(200);
+                WireMessage response = client.send(post("/", "hello")).answer();
+                assertThat(response.status()).as(reason).isEqualTo(200);
                 assertThat(good.request().body()).isEqualTo("hello");
             }
             assertThat(refusing.requests())
@@ -92,9 +92,9 @@ final class Http2RefusalsTest {
         try (TestBackend backend = TestBackend.playing(refusing::play);
                 TestGateway gateway = gateway("", backend);
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(post("/", "hello")).answer();
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.problem()).isEqualTo("backend-refused");
+            WireMessage response = client.send(post("/", "hello")).answer();
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.problem()).isEqualTo("backend-refused");
             assertThat(refusing.requests()).as("with two further attempts").hasSize(3);
             assertThat(gateway.inFlight()).isZero();
         }
@@ -322,8 +322,8 @@ final class Http2RefusalsTest {
                 TestGateway gateway = gateway(", retry: { attempts: 0 }", backend);
                 WireClient client = gateway.client()) {
             assertThat(client.get("/").status()).isEqualTo(200);
-            WireMessage answer = client.get("/", "X-Large: " + "x".repeat(3_000) + "\r\n");
-            assertThat(answer.problem()).isEqualTo("head-too-large");
+            WireMessage response = client.get("/", "X-Large: " + "x".repeat(3_000) + "\r\n");
+            assertThat(response.problem()).isEqualTo("head-too-large");
             assertThat(client.get("/").status()).isEqualTo(200);
             assertThat(frames.requests()).hasSize(2);
             assertThat(backend.accepted()).isEqualTo(1);

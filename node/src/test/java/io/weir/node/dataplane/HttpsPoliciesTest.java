@@ -65,15 +65,15 @@ final class HttpsPoliciesTest {
         try (TestBackend backend = TestBackend.saying("never");
                 TestGateway gateway = gateway(backend, policy, "{}", "");
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+            WireMessage response = client.send("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
                     .answer();
-            assertThat(answer.status()).as(why).isEqualTo(status);
-            assertThat(answer.values("location")).containsExactly(location);
-            assertThat(answer.values("www-authenticate"))
+            assertThat(response.status()).as(why).isEqualTo(status);
+            assertThat(response.values("location")).containsExactly(location);
+            assertThat(response.values("www-authenticate"))
                     .as("nothing else of the route is asked")
                     .isEmpty();
-            assertThat(answer.values("strict-transport-security")).isEmpty();
-            assertThat(answer.body()).isEmpty();
+            assertThat(response.values("strict-transport-security")).isEmpty();
+            assertThat(response.body()).isEmpty();
             assertThat(backend.accepted()).isZero();
         }
     }
@@ -90,10 +90,10 @@ final class HttpsPoliciesTest {
         try (TestBackend backend = TestBackend.saying("never");
                 TestGateway gateway = gateway(backend, "{}", "{}", "");
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send("GET /both/x HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+            WireMessage response = client.send("GET /both/x HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
                     .answer();
-            assertThat(answer.status()).as(why).isEqualTo(400);
-            assertThat(answer.values("location")).isEmpty();
+            assertThat(response.status()).as(why).isEqualTo(400);
+            assertThat(response.values("location")).isEmpty();
         }
     }
 
@@ -102,9 +102,9 @@ final class HttpsPoliciesTest {
         try (TestBackend backend = TestBackend.saying("never");
                 TestGateway gateway = gateway(backend, "{}", "{}", "");
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send("GET /both/x HTTP/1.0\r\n\r\n").answer();
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.problem()).isEqualTo("bad-request");
+            WireMessage response = client.send("GET /both/x HTTP/1.0\r\n\r\n").answer();
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.problem()).isEqualTo("bad-request");
         }
     }
 
@@ -114,10 +114,10 @@ final class HttpsPoliciesTest {
                 TestGateway gateway = gateway(backend, "{}", "{}", "");
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 3; i++) {
-                WireMessage answer = client.send("POST /both/x HTTP/1.1\r\nHost: a\r\nContent-Length: 30\r\n\r\n"
+                WireMessage response = client.send("POST /both/x HTTP/1.1\r\nHost: a\r\nContent-Length: 30\r\n\r\n"
                                 + "GET /told/ HTTP/1.1\r\nHost: b\r\n\r\n".substring(0, 30))
                         .answer();
-                assertThat(answer.status()).isEqualTo(308);
+                assertThat(response.status()).isEqualTo(308);
             }
             assertThat(backend.accepted()).isZero();
         }
@@ -144,8 +144,8 @@ final class HttpsPoliciesTest {
         try (TestBackend backend = TestBackend.saying("never");
                 TestGateway gateway = gateway(backend, "{}", "{}", trusted.strip());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/both/x", "X-Forwarded-Proto: " + proto + "\r\n");
-            assertThat(answer.status()).as(why).isEqualTo(status);
+            WireMessage response = client.get("/both/x", "X-Forwarded-Proto: " + proto + "\r\n");
+            assertThat(response.status()).as(why).isEqualTo(status);
         }
     }
 

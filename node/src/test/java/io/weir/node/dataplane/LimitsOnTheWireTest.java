@@ -34,8 +34,8 @@ final class LimitsOnTheWireTest {
             WireClient second = gateway.client();
             assertThat(second.get("/").status()).isEqualTo(200);
             WireClient refused = gateway.client();
-            WireMessage answer = refused.answer();
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("503 too-many-connections");
+            WireMessage response = refused.answer();
+            assertThat(response.status() + " " + response.problem()).isEqualTo("503 too-many-connections");
             first.close();
             // The refused one still lingers: it must not take the place that has become free.
             Await.until(() -> gateway.connections() + " connections", () -> gateway.connections() == 2);
@@ -70,8 +70,8 @@ final class LimitsOnTheWireTest {
             WireClient[] waiting = {gateway.client().send(GET), gateway.client().send(GET)};
             Await.until(() -> gateway.inFlight() + " in flight", () -> gateway.inFlight() == 3);
             try (WireClient refused = gateway.client()) {
-                WireMessage answer = refused.send(GET).answer();
-                assertThat(answer.status() + " " + answer.problem()).isEqualTo("503 overloaded");
+                WireMessage response = refused.send(GET).answer();
+                assertThat(response.status() + " " + response.problem()).isEqualTo("503 overloaded");
             }
             until.countDown();
             assertThat(served.answer().body()).isEqualTo("ok");

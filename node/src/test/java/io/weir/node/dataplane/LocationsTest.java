@@ -72,12 +72,12 @@ final class LocationsTest {
                 TestGateway gateway = TestGateway.start(DOCUMENT.formatted(backend.address()));
                 WireClient client = gateway.client()) {
             own.set(backend.address());
-            WireMessage answer = client.send("GET " + target + " HTTP/1.1\r\nHost: a:1\r\n\r\n")
+            WireMessage response = client.send("GET " + target + " HTTP/1.1\r\nHost: a:1\r\n\r\n")
                     .answer();
-            assertThat(answer.field("Location")).as(because).contains(told);
-            assertThat(answer.field("X-B")).contains("c");
+            assertThat(response.field("Location")).as(because).contains(told);
+            assertThat(response.field("X-B")).contains("c");
             if (!target.startsWith("/told")) {
-                assertThat(answer.field("Content-Location")).as(because).contains(told);
+                assertThat(response.field("Content-Location")).as(because).contains(told);
             }
         }
     }

@@ -92,8 +92,9 @@ class LoginChoicesOnTheWireTest {
     @ValueSource(strings = {"any-of: [OIDC, { basic: {} }]", "any-of: [{ basic: {} }, OIDC]"})
     void aGoodPasswordCountsForBrowsersTooInWhicheverOrder(String need) {
         try (TestGateway gateway = gateway(need, "")) {
-            HttpResponse<String> answer = browser.send(page(url(gateway, "/x")).header("Authorization", PASSWORD));
-            assertThat(answer.statusCode()).isEqualTo(200);
+            HttpResponse<String> response =
+                    browser.send(page(url(gateway, "/x")).header("Authorization", PASSWORD));
+            assertThat(response.statusCode()).isEqualTo(200);
             assertThat(backend.request().field("X-Consumer-Name")).contains("acme");
             assertThat(browser.send(page(url(gateway, "/x"))).statusCode()).isEqualTo(302);
             assertThat(browser.visit(url(gateway, "/y")).statusCode()).isEqualTo(200);
@@ -205,10 +206,10 @@ class LoginChoicesOnTheWireTest {
     @Test
     void aScriptOfAnOldBrowserIsNotSentToALogin() {
         try (TestGateway gateway = gateway("any-of: [OIDC]", "")) {
-            HttpResponse<String> answer = browser.send(HttpRequest.newBuilder(URI.create(url(gateway, "/")))
+            HttpResponse<String> response = browser.send(HttpRequest.newBuilder(URI.create(url(gateway, "/")))
                     .header("Accept", "text/html, */*; q=0.01")
                     .header("X-Requested-With", "XMLHttpRequest"));
-            assertThat(answer.statusCode()).isEqualTo(401);
+            assertThat(response.statusCode()).isEqualTo(401);
         }
     }
 

@@ -116,10 +116,10 @@ class LoginsOnTheWireTest {
                     HttpRequest.newBuilder()
                             .header("Accept", "text/html")
                             .POST(HttpRequest.BodyPublishers.ofString("a=b")))) {
-                HttpResponse<String> answer = browser.send(request.uri(URI.create(url(gateway, "/"))));
-                assertThat(answer.statusCode()).isEqualTo(401);
-                assertThat(answer.headers().firstValue("WWW-Authenticate")).contains("Cookie realm=\"weir\"");
-                assertThat(answer.headers().firstValue("Set-Cookie")).isEmpty();
+                HttpResponse<String> response = browser.send(request.uri(URI.create(url(gateway, "/"))));
+                assertThat(response.statusCode()).isEqualTo(401);
+                assertThat(response.headers().firstValue("WWW-Authenticate")).contains("Cookie realm=\"weir\"");
+                assertThat(response.headers().firstValue("Set-Cookie")).isEmpty();
             }
             assertThat(backend.requests()).isEmpty();
         }
@@ -143,7 +143,7 @@ class LoginsOnTheWireTest {
     }
 
     @Test
-    void anAnswerOfTheIssuerIsOfUseOnceAndOnlyToTheBrowserThatAsked() {
+    void aResponseOfTheIssuerIsOfUseOnceAndOnlyToTheBrowserThatAsked() {
         try (TestGateway gateway = gateway("")) {
             HttpResponse<String> toIssuer = browser.step(url(gateway, "/shop"));
             String callback = browser.step(
@@ -176,9 +176,9 @@ class LoginsOnTheWireTest {
     })
     void aCallbackWithoutALoginIsRefused(String path) {
         try (TestGateway gateway = gateway("")) {
-            HttpResponse<String> answer = browser.step(url(gateway, path));
-            assertThat(answer.statusCode()).isEqualTo(403);
-            assertThat(answer.headers().firstValue("Set-Cookie")).isEmpty();
+            HttpResponse<String> response = browser.step(url(gateway, path));
+            assertThat(response.statusCode()).isEqualTo(403);
+            assertThat(response.headers().firstValue("Set-Cookie")).isEmpty();
         }
     }
 
@@ -222,8 +222,8 @@ class LoginsOnTheWireTest {
     void anIdTokenThatIsNotForThisLoginIsRefused(String reason, UnaryOperator<Map<String, Object>> lie) {
         issuer.logins().idTokens(lie);
         try (TestGateway gateway = gateway("")) {
-            HttpResponse<String> answer = browser.visit(url(gateway, "/shop"));
-            assertThat(answer.statusCode()).as(reason).isEqualTo(403);
+            HttpResponse<String> response = browser.visit(url(gateway, "/shop"));
+            assertThat(response.statusCode()).as(reason).isEqualTo(403);
             assertThat(browser.cookies()).isEmpty();
             assertThat(backend.requests()).isEmpty();
         }
@@ -375,9 +375,9 @@ class LoginsOnTheWireTest {
             assertThat(toIssuer.statusCode()).isEqualTo(302);
         }
         try (TestGateway gateway = gateway("")) {
-            HttpResponse<String> answer = new TestBrowser().step(url(gateway, "/shop"));
-            assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(answer.body()).contains("authentication-unavailable");
+            HttpResponse<String> response = new TestBrowser().step(url(gateway, "/shop"));
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body()).contains("authentication-unavailable");
         }
     }
 

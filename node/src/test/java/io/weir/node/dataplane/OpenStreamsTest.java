@@ -188,8 +188,8 @@ final class OpenStreamsTest {
                         .toString());
                 WireClient client = gateway.client()) {
             Thread sender = uploading(client, 50_000_000);
-            WireMessage answer = client.answer();
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("504 answer-timeout");
+            WireMessage response = client.answer();
+            assertThat(response.status() + " " + response.problem()).isEqualTo("504 answer-timeout");
             client.reset();
             sender.join();
         }
@@ -213,7 +213,7 @@ final class OpenStreamsTest {
 
     /** As two sides do that talk: whoever speaks keeps it open. */
     @Test
-    void onceTheAnswerHasBegunBytesOfEitherSideKeepItOpen() {
+    void onceTheResponseHasBegunBytesOfEitherSideKeepItOpen() {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.head();
                     connection.write("HTTP/1.1 200 OK\r\nContent-Length: 12\r\n\r\n");

@@ -62,12 +62,12 @@ final class OutOfDateOnTheWireTest {
 
     /** What comes when nobody tells the node anything. */
     private static WireMessage inVain(StalenessGuard freshness, Supplier<WireMessage> request) {
-        CompletableFuture<WireMessage> answer = CompletableFuture.supplyAsync(request);
+        CompletableFuture<WireMessage> response = CompletableFuture.supplyAsync(request);
         Await.until(() -> "it is answered", () -> {
             freshness.timeOut(System.nanoTime());
-            return answer.isDone();
+            return response.isDone();
         });
-        return answer.join();
+        return response.join();
     }
 
     @Test
@@ -80,14 +80,14 @@ final class OutOfDateOnTheWireTest {
             assertThat(refused.status()).isEqualTo(503);
             assertThat(refused.problem()).isEqualTo("node-out-of-date");
 
-            CompletableFuture<WireMessage> answer = CompletableFuture.supplyAsync(() -> client.get("/open", ""));
+            CompletableFuture<WireMessage> response = CompletableFuture.supplyAsync(() -> client.get("/open", ""));
             gateway.change(DOCUMENT.replace("@BODY@", "new"));
             gateway.freshness().extend(System.nanoTime() + LONG);
             Await.until(() -> "it is answered", () -> {
                 gateway.freshness().extend(System.nanoTime() + LONG);
-                return answer.isDone();
+                return response.isDone();
             });
-            assertThat(answer.join().body()).isEqualTo("new");
+            assertThat(response.join().body()).isEqualTo("new");
         }
     }
 

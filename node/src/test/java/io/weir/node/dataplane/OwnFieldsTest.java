@@ -72,7 +72,7 @@ final class OwnFieldsTest {
                             .more(POLICIES)
                             .toString())) {
                 for (AnyWire down : AnyWire.values()) {
-                    Message answer = down.ask(
+                    Message response = down.ask(
                             gateway,
                             Message.of(
                                     "POST /",
@@ -89,7 +89,7 @@ final class OwnFieldsTest {
                                     "other.example",
                                     "x-tenant",
                                     "forged"));
-                    assertThat(value(answer.body(), field))
+                    assertThat(value(response.body(), field))
                             .as("%s, %s to %s", why, down, up)
                             .isEqualTo(value);
                 }

@@ -251,16 +251,16 @@ final class PairingsTest {
                                 ? client.toTheEnd().contains("0\r\n\r\n")
                                 : client.toTheEnd().length() == 5);
             }
-            WireMessage answer = one.method.equals("HEAD") ? client.answerToHead() : client.answer();
+            WireMessage response = one.method.equals("HEAD") ? client.answerToHead() : client.answer();
             if (one.path.equals("/early")) {
-                assertThat(answer.status()).isEqualTo(103);
-                answer = client.answer();
+                assertThat(response.status()).isEqualTo(103);
+                response = client.answer();
             }
-            String body = answer.problem().isEmpty() ? answer.body() : answer.problem();
+            String body = response.problem().isEmpty() ? response.body() : response.problem();
             return new Seen(
-                    answer.status(),
+                    response.status(),
                     body,
-                    String.join("|", answer.trailers()).toLowerCase(java.util.Locale.ROOT),
+                    String.join("|", response.trailers()).toLowerCase(java.util.Locale.ROOT),
                     true);
         }
     }
@@ -297,28 +297,28 @@ final class PairingsTest {
                 int colon = one.trailers.indexOf(':');
                 client.headers(stream, true, one.trailers.substring(0, colon), one.trailers.substring(colon + 2));
             }
-            FrameClient.Answer answer = client.answer(stream);
+            FrameClient.Response response = client.answer(stream);
             if (one.path.equals("/early")) {
-                assertThat(answer.heads().get(0).field(":status")).contains("103");
+                assertThat(response.heads().get(0).field(":status")).contains("103");
             }
             List<String> trailers = new ArrayList<>();
-            if (answer.heads().size() > 1 && trailing(answer).isPresent()) {
-                trailing(answer)
+            if (response.heads().size() > 1 && trailing(response).isPresent()) {
+                trailing(response)
                         .get()
                         .fields()
                         .forEach(field -> trailers.add(field.getKey() + ": " + field.getValue()));
             }
-            boolean problem = answer.status() >= 500;
+            boolean problem = response.status() >= 500;
             return new Seen(
-                    answer.status(),
-                    problem ? answer.problem() : one.seen.whole ? answer.body() : one.seen.body,
+                    response.status(),
+                    problem ? response.problem() : one.seen.whole ? response.body() : one.seen.body,
                     String.join("|", trailers),
-                    answer.isWhole());
+                    response.isWhole());
         }
     }
 
-    private static Optional<Frame> trailing(FrameClient.Answer answer) {
-        Frame last = answer.heads().get(answer.heads().size() - 1);
+    private static Optional<Frame> trailing(FrameClient.Response response) {
+        Frame last = response.heads().get(response.heads().size() - 1);
         return last.field(":status").isEmpty() ? Optional.of(last) : Optional.empty();
     }
 

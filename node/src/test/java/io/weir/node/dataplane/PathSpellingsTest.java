@@ -115,14 +115,14 @@ final class PathSpellingsTest {
             })
     void aRuleHoldsForEverySpelling(String path, String key, String expected, String why) {
         for (AnyWire wire : AnyWire.values()) {
-            Message answer = wire.ask(
+            Message response = wire.ask(
                     gateway,
                     key == null ? Message.of("GET " + path, "") : Message.of("GET " + path, "", "X-Api-Key", key));
-            assertThat(answer.start().equals("200") ? answer.body() : answer.start())
+            assertThat(response.start().equals("200") ? response.body() : response.start())
                     .as("%s: %s", wire, why)
                     .isEqualTo(expected);
             if (expected.equals("400")) {
-                assertThat(answer.body()).contains("urn:weir:problem:ambiguous-path");
+                assertThat(response.body()).contains("urn:weir:problem:ambiguous-path");
             }
         }
     }

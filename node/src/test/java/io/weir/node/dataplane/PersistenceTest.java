@@ -73,21 +73,21 @@ final class PersistenceTest {
         try (TestGateway gateway =
                         TestGateway.start(transport, Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/a", "Connection: close\r\n");
-            assertThat(answer.field("Connection")).contains("close");
+            WireMessage response = client.get("/a", "Connection: close\r\n");
+            assertThat(response.field("Connection")).contains("close");
             assertThat(client.isAtItsEnd()).isTrue();
             assertThat(backend.request().values("Connection")).isEmpty();
         }
     }
 
     @EveryTransport
-    void anHttp10ConnectionEndsAfterItsAnswer(Transport transport) {
+    void anHttp10ConnectionEndsAfterItsResponse(Transport transport) {
         try (TestGateway gateway =
                         TestGateway.start(transport, Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send("GET /a HTTP/1.0\r\n\r\n").answer();
-            assertThat(answer.body()).isEqualTo("/a");
-            assertThat(answer.field("Connection")).contains("close");
+            WireMessage response = client.send("GET /a HTTP/1.0\r\n\r\n").answer();
+            assertThat(response.body()).isEqualTo("/a");
+            assertThat(response.field("Connection")).contains("close");
             assertThat(client.isAtItsEnd()).isTrue();
             assertThat(backend.request().field("Via")).contains("1.0 weir");
         }
@@ -99,10 +99,10 @@ final class PersistenceTest {
                         TestGateway.start(transport, Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 3; i++) {
-                WireMessage answer = client.send("GET /" + i + " HTTP/1.0\r\nConnection: keep-alive\r\n\r\n")
+                WireMessage response = client.send("GET /" + i + " HTTP/1.0\r\nConnection: keep-alive\r\n\r\n")
                         .answer();
-                assertThat(answer.body()).isEqualTo("/" + i);
-                assertThat(answer.field("Connection")).contains("keep-alive");
+                assertThat(response.body()).isEqualTo("/" + i);
+                assertThat(response.field("Connection")).contains("keep-alive");
             }
         }
     }

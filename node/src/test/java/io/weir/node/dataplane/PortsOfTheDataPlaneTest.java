@@ -72,7 +72,7 @@ final class PortsOfTheDataPlaneTest {
     }
 
     @Test
-    void aProbeThatGetsNoSoundAnswerSaysWhy() {
+    void aProbeThatGetsNoSoundResponseSaysWhy() {
         assertThat(probe(Transport.AUTO, connection -> connection.request(), PAGE)
                         .reason())
                 .isEqualTo("connection closed");
@@ -148,7 +148,7 @@ final class PortsOfTheDataPlaneTest {
     }
 
     @Test
-    void anAnswerOfTheApplicationIsNoFailureOfTheEndpoint() {
+    void aResponseOfTheApplicationIsNoFailureOfTheEndpoint() {
         try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n");
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {

@@ -70,16 +70,16 @@ final class ProblemsTest {
     void eachProblemHasItsTypeAndTheRequestId(String request, String expected, boolean keeps) {
         try (TestGateway gateway = TestGateway.start(Transport.AUTO, 1, FakePorts.NOTHING_LEFT, document());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(request).answer();
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo(expected);
-            assertThat(answer.field("Content-Type")).contains("application/problem+json");
-            String id = answer.field("X-Request-Id").orElseThrow();
-            assertThat(answer.body())
-                    .contains("\"requestId\":\"" + id + "\"", "\"status\":" + answer.status(), "\"title\":\"");
+            WireMessage response = client.send(request).answer();
+            assertThat(response.status() + " " + response.problem()).isEqualTo(expected);
+            assertThat(response.field("Content-Type")).contains("application/problem+json");
+            String id = response.field("X-Request-Id").orElseThrow();
+            assertThat(response.body())
+                    .contains("\"requestId\":\"" + id + "\"", "\"status\":" + response.status(), "\"title\":\"");
             if (keeps) {
                 assertThat(client.get("/orders").body()).isEqualTo("ok");
             } else {
-                assertThat(answer.field("Connection")).contains("close");
+                assertThat(response.field("Connection")).contains("close");
                 assertThat(client.isAtItsEnd()).isTrue();
             }
             Await.until(() -> "recorded: " + gateway.ended(), () -> gateway.ended().stream()
@@ -127,9 +127,9 @@ final class ProblemsTest {
     void aClientIdThatNeedsEscapingDoesNotBreakTheJson() {
         try (TestGateway gateway = TestGateway.start(document());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/x", "X-Request-Id: <b>\u00e4'&\r\n");
-            assertThat(answer.body()).contains("\"requestId\":\"");
-            assertThat(answer.field("X-Request-Id").orElseThrow()).matches("[0-9a-f]{32}");
+            WireMessage response = client.get("/x", "X-Request-Id: <b>\u00e4'&\r\n");
+            assertThat(response.body()).contains("\"requestId\":\"");
+            assertThat(response.field("X-Request-Id").orElseThrow()).matches("[0-9a-f]{32}");
         }
     }
 
@@ -144,8 +144,8 @@ final class ProblemsTest {
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip\r\n\r\n",
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nnot chunks",
             })
-    void aBackendThatDoesNotSpeakHttpIsABadAnswer(String answer) {
-        try (TestBackend backend = TestBackend.answering(request -> answer);
+    void aBackendThatDoesNotSpeakHttpIsABadResponse(String response) {
+        try (TestBackend backend = TestBackend.answering(request -> response);
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
             WireMessage got = client.get("/");
@@ -158,7 +158,7 @@ final class ProblemsTest {
     }
 
     @Test
-    void aHeadThatNeverEndsIsABadAnswer() {
+    void aHeadThatNeverEndsIsABadResponse() {
         try (TestBackend backend = TestBackend.answering(
                         request -> "HTTP/1.1 200 OK\r\n" + ("A: " + "x".repeat(1000) + "\r\n").repeat(70));
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
@@ -168,7 +168,7 @@ final class ProblemsTest {
     }
 
     @Test
-    void aLongHeadOfAnAnswerPasses() {
+    void aLongHeadOfAResponsePasses() {
         String fields = ("A: " + "x".repeat(1000) + "\r\n").repeat(40);
         try (TestBackend backend = TestBackend.answering(
                         request -> "HTTP/1.1 200 OK\r\n" + fields + "Content-Length: 2\r\n\r\nok");
@@ -185,8 +185,8 @@ final class ProblemsTest {
                 .replace("[\"127.0.0.1:1\"]", "[{ address: \"127.0.0.1:1\", weight: 0 }]");
         try (TestGateway gateway = TestGateway.start(document);
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/");
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("503 no-endpoint");
+            WireMessage response = client.get("/");
+            assertThat(response.status() + " " + response.problem()).isEqualTo("503 no-endpoint");
         }
     }
 
@@ -195,9 +195,9 @@ final class ProblemsTest {
         try (TestBackend backend = TestBackend.playing(TestBackend.Connection::request);
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi")
+            WireMessage response = client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi")
                     .answer();
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("502 connection-lost");
+            assertThat(response.status() + " " + response.problem()).isEqualTo("502 connection-lost");
             assertThat(backend.requests()).hasSize(1);
         }
     }
@@ -206,8 +206,8 @@ final class ProblemsTest {
     void anOwnerThatIsSilentLeavesTheRequestUndecided() {
         try (TestGateway gateway = TestGateway.start(Transport.AUTO, 1, FakePorts.NO_OWNER, document());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/limited");
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("503 undecided");
+            WireMessage response = client.get("/limited");
+            assertThat(response.status() + " " + response.problem()).isEqualTo("503 undecided");
             assertThat(client.get("/orders").body()).isEqualTo("ok");
         }
     }

@@ -123,13 +123,13 @@ final class ProxyProtocolTest {
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.start(http(backend, ""));
                 WireClient client = gateway.client().send(start)) {
-            String answer = "";
+            String response = "";
             try {
-                answer = client.toTheEnd();
+                response = client.toTheEnd();
             } catch (UncheckedIOException reset) {
                 assertThat(gateway.refusals()).containsExactly(ConnectionRefusal.PROXY_PROTOCOL);
             }
-            assertThat(answer).doesNotContain("hello");
+            assertThat(response).doesNotContain("hello");
             assertThat(backend.requests()).isEmpty();
         }
     }

@@ -112,7 +112,7 @@ final class RandomTrafficTest {
     }
 
     @EveryTransport
-    void eachAnswerBelongsToItsRequest(Transport transport) throws InterruptedException {
+    void eachResponseBelongsToItsRequest(Transport transport) throws InterruptedException {
         String ping = "  - { name: ping, match: { path: /ping }, respond: { body: pong } }\n";
         try (TestBackend backend = TestBackend.playing(RandomTrafficTest::answer);
                 TestGateway gateway = TestGateway.start(
@@ -138,11 +138,11 @@ final class RandomTrafficTest {
             sender.start();
             for (int i = 0; i < REQUESTS; i++) {
                 Wanted one = all.get(i);
-                WireMessage answer = one.head ? client.answerToHead() : client.answer();
-                assertThat(answer.status())
-                        .as("seed %d, request %d: %s", seed, i, answer)
+                WireMessage response = one.head ? client.answerToHead() : client.answer();
+                assertThat(response.status())
+                        .as("seed %d, request %d: %s", seed, i, response)
                         .isEqualTo(200);
-                assertThat(answer.body()).as("seed %d, request %d", seed, i).startsWith(one.body);
+                assertThat(response.body()).as("seed %d, request %d", seed, i).startsWith(one.body);
             }
             sender.join();
         }

@@ -83,9 +83,9 @@ final class RandomTunnelsTest {
             client.data(stream, next == sent.length(), sent.substring(at, next)); // before the 200 it may be early
             at = next;
         }
-        FrameClient.Answer answer = client.answer(stream);
-        assertThat(answer.isWhole()).isTrue();
-        return answer.body();
+        FrameClient.Response response = client.answer(stream);
+        assertThat(response.isWhole()).isTrue();
+        return response.body();
     }
 
     @ParameterizedTest(name = "client over HTTP/{0}, backend over HTTP/{1}")

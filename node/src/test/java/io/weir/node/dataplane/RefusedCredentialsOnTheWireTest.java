@@ -54,9 +54,9 @@ final class RefusedCredentialsOnTheWireTest {
                 WireClient client = gateway.client()) {
             assertThat(client.get("/", KEY).status()).isEqualTo(200);
             revocations.revoke(Revocations.Kind.API_KEY, Hashes.sha256("secret"));
-            WireMessage answer = client.get("/", KEY);
-            assertThat(answer.status()).isEqualTo(401);
-            assertThat(answer.problem()).isEqualTo("unauthenticated");
+            WireMessage response = client.get("/", KEY);
+            assertThat(response.status()).isEqualTo(401);
+            assertThat(response.problem()).isEqualTo("unauthenticated");
             assertThat(client.get("/", OTHER_KEY).status()).isEqualTo(200);
         }
     }
@@ -87,10 +87,10 @@ final class RefusedCredentialsOnTheWireTest {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = gateway(backend, busy, FakePorts.NO_LIMITS);
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/", PASSWORD);
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.problem()).isEqualTo("overloaded");
-            assertThat(answer.values("Retry-After")).containsExactly("1");
+            WireMessage response = client.get("/", PASSWORD);
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.problem()).isEqualTo("overloaded");
+            assertThat(response.values("Retry-After")).containsExactly("1");
             assertThat(client.get("/", KEY).status()).as("no work for workers").isEqualTo(200);
         }
     }
@@ -104,11 +104,11 @@ final class RefusedCredentialsOnTheWireTest {
                 assertThat(client.get("/", basic("acme:guess" + i)).status()).isEqualTo(401);
             }
             for (String tried : new String[] {basic("acme:guess"), PASSWORD}) {
-                WireMessage answer = client.get("/", tried);
-                assertThat(answer.status()).isEqualTo(429);
-                assertThat(answer.problem()).isEqualTo("too-many-failures");
-                assertThat(answer.values("Retry-After")).containsExactly("90");
-                assertThat(answer.values("WWW-Authenticate")).isEmpty();
+                WireMessage response = client.get("/", tried);
+                assertThat(response.status()).isEqualTo(429);
+                assertThat(response.problem()).isEqualTo("too-many-failures");
+                assertThat(response.values("Retry-After")).containsExactly("90");
+                assertThat(response.values("WWW-Authenticate")).isEmpty();
             }
             assertThat(client.get("/", KEY).status()).isEqualTo(200);
             assertThat(backend.requests()).hasSize(1);
@@ -124,16 +124,16 @@ final class RefusedCredentialsOnTheWireTest {
         }
 
         @Override
-        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
             return Admission.WAIT;
         }
 
         @Override
         public void await(byte[] key, int start, int end, Executor loop, Waiter waiter) {
-            LimitStatus answer = new LimitStatus();
-            answer.set(0, Duration.ofSeconds(90).toNanos());
+            LimitStatus response = new LimitStatus();
+            response.set(0, Duration.ofSeconds(90).toNanos());
             Admission admission = left.getAndDecrement() > 0 ? Admission.ADMITTED : Admission.DENIED;
-            loop.execute(() -> waiter.decided(admission, answer));
+            loop.execute(() -> waiter.decided(admission, response));
         }
     }
 

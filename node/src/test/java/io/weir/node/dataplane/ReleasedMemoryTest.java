@@ -62,7 +62,7 @@ final class ReleasedMemoryTest {
     }
 
     @Test
-    void anAnswerThatWasGivenIsLetGo() {
+    void aResponseThatWasGivenIsLetGo() {
         List<WeakReference<Body>> given = new CopyOnWriteArrayList<>();
         try (TestGateway gateway = TestGateway.filtering(exchange -> give(exchange, given), DOCUMENT)) {
             try (WireClient client = gateway.client()) {
@@ -79,6 +79,6 @@ final class ReleasedMemoryTest {
         Body body = new Body();
         given.add(new WeakReference<>(body));
         exchange.response().serve(new StreamingResponse(HEAD, body));
-        return Filter.Outcome.ANSWERED;
+        return Filter.Outcome.RESPONDED;
     }
 }

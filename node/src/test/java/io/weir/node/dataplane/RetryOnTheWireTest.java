@@ -77,8 +77,8 @@ final class RetryOnTheWireTest {
                 TestBackend other = resetting();
                 TestGateway gateway = gateway(one, other);
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(request("POST", "hi")).answer();
-            assertThat(answer.problem()).isEqualTo("connection-lost");
+            WireMessage response = client.send(request("POST", "hi")).answer();
+            assertThat(response.problem()).isEqualTo("connection-lost");
             assertThat(one.requests().size() + other.requests().size()).isEqualTo(1);
         }
     }
@@ -89,15 +89,15 @@ final class RetryOnTheWireTest {
                 TestBackend other = resetting();
                 TestGateway gateway = gateway(one, other);
                 WireClient client = gateway.client()) {
-            WireMessage answer =
+            WireMessage response =
                     client.send(request("PUT", "x".repeat(200_000))).answer();
-            assertThat(answer.problem()).isEqualTo("connection-lost");
+            assertThat(response.problem()).isEqualTo("connection-lost");
             assertThat(one.requests().size() + other.requests().size()).isEqualTo(1);
         }
     }
 
     @Test
-    void nothingIsRepeatedOnceTheAnswerHasBegun() {
+    void nothingIsRepeatedOnceTheResponseHasBegun() {
         TestBackend.Script half = connection -> {
             connection.request();
             connection.write("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
@@ -166,14 +166,14 @@ final class RetryOnTheWireTest {
     }
 
     @Test
-    void anAnswerThatCannotBeRetriedAnywhereIsPassedOn() {
+    void aResponseThatCannotBeRetriedAnywhereIsPassedOn() {
         try (TestBackend busy = TestBackend.answering(request -> BUSY);
                 TestGateway gateway = TestGateway.single(
                         Documents.to(busy).upstream("retry: { on: [503] }").toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/");
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.field("X-From")).as("the backend's own answer").contains("backend");
+            WireMessage response = client.get("/");
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.field("X-From")).as("the backend's own answer").contains("backend");
             assertThat(busy.requests()).hasSize(1);
             client.send(request("POST", "hi"));
             assertThat(client.answer().body()).isEqualTo("busy");

@@ -45,8 +45,8 @@ final class SignedRequestsOnTheWireTest {
                 TestGateway gateway = gateway(backend, "{ signature: {} }");
                 WireClient client = gateway.client()) {
             String request = SignedText.post("/a%7e?x=%41&y", BODY).by(Signers.of(algorithm), Signers.id(algorithm));
-            WireMessage answer = client.send(request).answer();
-            assertThat(answer.status()).isEqualTo(200);
+            WireMessage response = client.send(request).answer();
+            assertThat(response.status()).isEqualTo(200);
             WireMessage seen = backend.request();
             assertThat(seen.field("X-Consumer-Name")).contains("acme");
             assertThat(seen.field("Signature")).isEmpty();
@@ -261,12 +261,12 @@ final class SignedRequestsOnTheWireTest {
                 TestGateway gateway = gateway(backend, "{ signature: {} }")) {
             requests().forEach(row -> {
                 try (WireClient client = gateway.client()) {
-                    WireMessage answer = client.send((String) row.get()[2]).answer();
-                    assertThat(answer.status()).as("%s: %s", row.get()).isEqualTo(row.get()[1]);
-                    if (answer.status() == 401) {
-                        assertThat(answer.problem()).isEqualTo("unauthenticated");
-                        assertThat(answer.values("WWW-Authenticate")).containsExactly("Signature realm=\"weir\"");
-                        assertThat(answer.values("Accept-Signature"))
+                    WireMessage response = client.send((String) row.get()[2]).answer();
+                    assertThat(response.status()).as("%s: %s", row.get()).isEqualTo(row.get()[1]);
+                    if (response.status() == 401) {
+                        assertThat(response.problem()).isEqualTo("unauthenticated");
+                        assertThat(response.values("WWW-Authenticate")).containsExactly("Signature realm=\"weir\"");
+                        assertThat(response.values("Accept-Signature"))
                                 .containsExactly("sig=(\"@method\" \"@target-uri\" \"content-digest\");created;keyid");
                     }
                 }
@@ -377,10 +377,10 @@ final class SignedRequestsOnTheWireTest {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = gateway(backend, "{ signature: { body: 64KiB } }");
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(
+            WireMessage response = client.send(
                             SignedText.post("/", "x".repeat(70_000)).by(ED, ED_ID))
                     .answer();
-            assertThat(answer.status()).isEqualTo(413);
+            assertThat(response.status()).isEqualTo(413);
             assertThat(backend.requests()).isEmpty();
         }
     }

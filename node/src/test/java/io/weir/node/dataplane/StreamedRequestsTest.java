@@ -133,7 +133,7 @@ final class StreamedRequestsTest {
         try (TestBackend backend = up.backend(StreamedRequestsTest::echo);
                 TestGateway gateway = gateway(backend, up, "plain, lines")) {
             String body = Gzip.of("{\"a\":1}\n{\"a\":2}");
-            Message answer = AnyWire.HTTP_1_1.ask(
+            Message response = AnyWire.HTTP_1_1.ask(
                     gateway,
                     Message.of(
                             "POST /",
@@ -144,8 +144,8 @@ final class StreamedRequestsTest {
                             "gzip",
                             "content-type",
                             "application/x-ndjson"));
-            assertThat(answer.body()).isEqualTo("[{\"a\":1},{\"a\":2}]");
-            assertThat(answer.field("x-length")).isEqualTo("17");
+            assertThat(response.body()).isEqualTo("[{\"a\":1},{\"a\":2}]");
+            assertThat(response.field("x-length")).isEqualTo("17");
         }
     }
 
@@ -204,9 +204,9 @@ final class StreamedRequestsTest {
                     }
                 });
                 TestGateway gateway = gateway(backend, AnyWire.HTTP_1_1, "plain")) {
-            Message answer = down.ask(gateway, Message.of("POST /", bomb(), "content-encoding", "gzip"));
-            assertThat(answer.start()).isEqualTo("413");
-            assertThat(answer.body()).contains("body-too-large");
+            Message response = down.ask(gateway, Message.of("POST /", bomb(), "content-encoding", "gzip"));
+            assertThat(response.start()).isEqualTo("413");
+            assertThat(response.body()).contains("body-too-large");
             assertThat(end.poll(20, TimeUnit.SECONDS)).isEqualTo("cut");
             Await.until(() -> "nothing is under way", () -> gateway.inFlight() == 0);
         }
@@ -239,7 +239,7 @@ final class StreamedRequestsTest {
     }
 
     @Test
-    void anAnswerThatHasBegunIsCutOffWhenTheRequestTurnsOutBad() {
+    void aResponseThatHasBegunIsCutOffWhenTheRequestTurnsOutBad() {
         FrameBackend frames = FrameBackend.early(request -> request.wire()
                 .headers(request.stream(), false, ":status", "200")
                 .data(request.stream(), false, "begun"));
@@ -303,9 +303,9 @@ final class StreamedRequestsTest {
                         .more(POLICIES)
                         .toString())) {
             for (int i = 0; i < 4; i++) {
-                Message answer = AnyWire.HTTP_1_1.ask(
+                Message response = AnyWire.HTTP_1_1.ask(
                         gateway, Message.of("PUT /", "1\n2\n", "content-type", "application/x-ndjson"));
-                assertThat(answer.body()).isEqualTo("[1,2]");
+                assertThat(response.body()).isEqualTo("[1,2]");
             }
             assertThat(broken.requests()).isNotEmpty();
             assertThat(broken.requests())
@@ -315,7 +315,7 @@ final class StreamedRequestsTest {
             long lost = Stream.generate(() -> AnyWire.HTTP_1_1.ask(
                             gateway, Message.of("PUT /", large, "content-type", "application/x-ndjson")))
                     .limit(4)
-                    .filter(answer -> answer.start().equals("502"))
+                    .filter(response -> response.start().equals("502"))
                     .count();
             assertThat(lost)
                     .as("what is gone cannot be sent again")
@@ -330,9 +330,9 @@ final class StreamedRequestsTest {
                 TestGateway gateway = gateway(backend, AnyWire.HTTP_1_1, "plain, check")) {
             String good = '[' + items(5_000, ",") + ']';
             String[] fields = {"content-type", "application/json", "content-encoding", "gzip"};
-            Message answer = AnyWire.H2C.ask(gateway, Message.of("POST /", Gzip.of(good), fields));
-            assertThat(answer.body()).isEqualTo(good);
-            assertThat(answer.field("x-length")).isEqualTo("" + good.length());
+            Message response = AnyWire.H2C.ask(gateway, Message.of("POST /", Gzip.of(good), fields));
+            assertThat(response.body()).isEqualTo(good);
+            assertThat(response.field("x-length")).isEqualTo("" + good.length());
             assertThat(AnyWire.H2C
                             .ask(gateway, Message.of("POST /", Gzip.of(good + ']'), fields))
                             .body())
@@ -355,11 +355,11 @@ final class StreamedRequestsTest {
         try (TestBackend backend = AnyWire.HTTP_1_1.backend(StreamedRequestsTest::echo);
                 TestGateway gateway = gateway(backend, AnyWire.HTTP_1_1, "plain, lines");
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(
+            WireMessage response = client.send(
                             "POST / HTTP/1.1\r\nHost: a\r\nContent-Encoding: gzip\r\nContent-Type: application/x-ndjson\r\n"
                                     + CHUNKED + chunk(Gzip.of("1\n2\n")) + "0\r\nContent-Digest: sha-256=:x:\r\n\r\n")
                     .answer();
-            assertThat(answer.body()).isEqualTo("[1,2]");
+            assertThat(response.body()).isEqualTo("[1,2]");
             assertThat(backend.request().trailers()).isEmpty();
         }
     }

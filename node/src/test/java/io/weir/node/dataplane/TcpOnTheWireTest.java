@@ -88,7 +88,7 @@ final class TcpOnTheWireTest {
     }
 
     @EveryTransport
-    void aClientThatHasSaidAllStillGetsTheAnswer(Transport transport) throws IOException {
+    void aClientThatHasSaidAllStillGetsTheResponse(Transport transport) throws IOException {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.waitForTheEnd();
                     connection.write("all of it");
@@ -103,7 +103,7 @@ final class TcpOnTheWireTest {
 
     /** The one that has ended is not read from, and yet has to be written to, as slowly as it takes. */
     @EveryTransport
-    void aLargeAnswerComesAfterTheEndOfTheQuestion(Transport transport) throws IOException {
+    void aLargeResponseComesAfterTheEndOfTheQuestion(Transport transport) throws IOException {
         int length = 32 << 20;
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.waitForTheEnd();

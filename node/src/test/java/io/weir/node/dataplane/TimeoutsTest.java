@@ -28,8 +28,8 @@ final class TimeoutsTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 
     private static void assertProblem(WireClient client, String expected) {
-        WireMessage answer = client.answer();
-        assertThat(answer.status() + " " + answer.problem()).isEqualTo(expected);
+        WireMessage response = client.answer();
+        assertThat(response.status() + " " + response.problem()).isEqualTo(expected);
     }
 
     private static TestGateway gateway(Transport transport, TestBackend backend, String timeouts) {
@@ -54,7 +54,7 @@ final class TimeoutsTest {
     }
 
     @Test
-    void aHeadThatDripsInDoesNotCountAsAnAnswer() {
+    void aHeadThatDripsInDoesNotCountAsAResponse() {
         try (TestBackend slow = TestBackend.playing(connection -> {
                     connection.request();
                     connection.write("HTTP/1.1 200 OK\r\nContent-").waitForTheEnd();
@@ -66,7 +66,7 @@ final class TimeoutsTest {
     }
 
     @EveryTransport
-    void anAnswerThatStopsHalfWayIsCutOff(Transport transport) {
+    void aResponseThatStopsHalfWayIsCutOff(Transport transport) {
         try (TestBackend stopping = TestBackend.playing(connection -> {
                     connection.request();
                     connection
@@ -94,7 +94,7 @@ final class TimeoutsTest {
     }
 
     @Test
-    void anAnswerThatDripsInEndsWithTheTotalTime() {
+    void aResponseThatDripsInEndsWithTheTotalTime() {
         try (TestBackend dripping = TestBackend.playing(connection -> {
                     connection.request();
                     connection.write("HTTP/1.1 200 OK\r\n\r\n");
@@ -166,8 +166,8 @@ final class TimeoutsTest {
                         .toString());
                 WireClient client = gateway.client().send("GET / HTTP/1.1\r\nHost: a\r\n")) {
             CompletableFuture<Void> dripping = CompletableFuture.runAsync(() -> drip(client));
-            WireMessage answer = client.answer();
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("408 request-timeout");
+            WireMessage response = client.answer();
+            assertThat(response.status() + " " + response.problem()).isEqualTo("408 request-timeout");
             dripping.join();
         }
     }

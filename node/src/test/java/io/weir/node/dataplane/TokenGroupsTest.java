@@ -94,9 +94,9 @@ final class TokenGroupsTest {
         claims.putAll(further);
         claims.values().removeIf(Objects::isNull);
         try (WireClient client = gateway.client()) {
-            WireMessage answer =
+            WireMessage response =
                     client.get(path, "Authorization: Bearer " + issuer.key().sign(claims) + "\r\n");
-            return answer.status();
+            return response.status();
         }
     }
 

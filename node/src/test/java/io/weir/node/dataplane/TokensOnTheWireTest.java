@@ -74,7 +74,7 @@ class TokensOnTheWireTest {
     }
 
     @Test
-    void withoutAGoodTokenTheAnswerSaysNoMoreThanThat() {
+    void withoutAGoodTokenTheResponseSaysNoMoreThanThat() {
         try (TestGateway gateway = gateway(discovered());
                 WireClient client = gateway.client()) {
             WireMessage without = client.get("/");
@@ -116,7 +116,7 @@ class TokensOnTheWireTest {
     }
 
     @Test
-    void whileTheIssuerIsDownKnownKeysGoOnAndWithoutAnyTheAnswerIsNotThatTheTokenIsWrong() {
+    void whileTheIssuerIsDownKnownKeysGoOnAndWithoutAnyTheResponseIsNotThatTheTokenIsWrong() {
         try (TestGateway gateway = gateway(discovered());
                 WireClient client = gateway.client()) {
             assertThat(ask(client, issuer.token("a", "orders")).status()).isEqualTo(200);
@@ -129,9 +129,9 @@ class TokensOnTheWireTest {
         }
         try (TestGateway gateway = gateway(discovered());
                 WireClient client = gateway.client()) {
-            WireMessage answer = ask(client, issuer.token("a", "orders"));
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.problem()).isEqualTo("authentication-unavailable");
+            WireMessage response = ask(client, issuer.token("a", "orders"));
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.problem()).isEqualTo("authentication-unavailable");
         }
     }
 

@@ -35,8 +35,8 @@ final class WebSocketHandshakesTest {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(handshake).answer();
-            assertThat(answer.status() + " " + answer.problem()).as(why).isEqualTo(expected);
+            WireMessage response = client.send(handshake).answer();
+            assertThat(response.status() + " " + response.problem()).as(why).isEqualTo(expected);
             assertThat(backend.requests()).isEmpty();
             assertThat(client.get("/").body()).isEqualTo("ok");
             assertThat(gateway.tunnels()).isZero();
@@ -58,9 +58,9 @@ final class WebSocketHandshakesTest {
         try (TestBackend backend = TestBackend.saying("ok");
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(GOOD.replace(": 13", ": 12")).answer();
-            assertThat(answer.field("Sec-WebSocket-Version")).contains("13");
-            assertThat(answer.field("Upgrade")).contains("websocket");
+            WireMessage response = client.send(GOOD.replace(": 13", ": 12")).answer();
+            assertThat(response.field("Sec-WebSocket-Version")).contains("13");
+            assertThat(response.field("Upgrade")).contains("websocket");
         }
     }
 
@@ -91,8 +91,8 @@ final class WebSocketHandshakesTest {
                 });
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(GOOD).answer();
-            assertThat(answer.status() + " " + answer.problem()).as(why).isEqualTo("502 bad-answer");
+            WireMessage response = client.send(GOOD).answer();
+            assertThat(response.status() + " " + response.problem()).as(why).isEqualTo("502 bad-answer");
             Await.until(() -> "closed at the backend", () -> backend.open() == 0);
             assertThat(backend.requests()).as("never tried again").hasSize(1);
             assertThat(gateway.inFlight()).isZero();
@@ -130,9 +130,9 @@ final class WebSocketHandshakesTest {
                                 : TestBackend.ok("yes"));
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(GOOD).answer();
-            assertThat(answer.status() + answer.body()).isEqualTo("401no");
-            assertThat(answer.values("Upgrade")).isEmpty();
+            WireMessage response = client.send(GOOD).answer();
+            assertThat(response.status() + response.body()).isEqualTo("401no");
+            assertThat(response.values("Upgrade")).isEmpty();
             assertThat(client.get("/").body())
                     .as("both connections are still good")
                     .isEqualTo("yes");
@@ -165,8 +165,8 @@ final class WebSocketHandshakesTest {
                         .more("policies:\n  - { name: none, websocket: false }")
                         .toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(GOOD).answer();
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("403 websocket-refused");
+            WireMessage response = client.send(GOOD).answer();
+            assertThat(response.status() + " " + response.problem()).isEqualTo("403 websocket-refused");
             assertThat(client.get("/").body()).isEqualTo("ok");
         }
     }
@@ -186,9 +186,9 @@ final class WebSocketHandshakesTest {
                         .toString());
                 WireClient client = gateway.client()) {
             String field = origin.isEmpty() ? "X-A: 1" : "Origin: " + origin;
-            WireMessage answer =
+            WireMessage response =
                     client.send(WebSocketTest.handshake(field) + "\r\n").head();
-            assertThat(answer.status()).as(why).isEqualTo(status);
+            assertThat(response.status()).as(why).isEqualTo(status);
         }
     }
 

@@ -107,12 +107,12 @@ final class WebSocketTest {
         try (TestBackend backend = WebSocketBackend.echo();
                 TestGateway gateway = TestGateway.start(Documents.to(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(plainHandshake()).head();
-            assertThat(answer.status()).isEqualTo(101);
-            assertThat(answer.field("Sec-WebSocket-Accept")).contains(ACCEPT);
-            assertThat(answer.field("Connection")).contains("Upgrade");
-            assertThat(answer.field("Upgrade")).contains("websocket");
-            assertThat(answer.field("Transfer-Encoding")).isEmpty();
+            WireMessage response = client.send(plainHandshake()).head();
+            assertThat(response.status()).isEqualTo(101);
+            assertThat(response.field("Sec-WebSocket-Accept")).contains(ACCEPT);
+            assertThat(response.field("Connection")).contains("Upgrade");
+            assertThat(response.field("Upgrade")).contains("websocket");
+            assertThat(response.field("Transfer-Encoding")).isEmpty();
             WireMessage request = backend.request();
             assertThat(request.field("Connection")).contains("Upgrade");
             assertThat(request.field("Upgrade")).contains("websocket");

@@ -37,13 +37,13 @@ final class WebSocketToHttp2Test {
         void take(FrameWire wire, FrameWire.Frame frame) throws IOException;
     }
 
-    private TestBackend backend(Talk talk, String... answer) {
+    private TestBackend backend(Talk talk, String... response) {
         return TestBackend.playing(connection -> {
             FrameWire wire = new FrameWire(connection.socket()).serve(ENABLE_CONNECT_PROTOCOL, 1);
             for (FrameWire.Frame frame = wire.next(); frame != null; frame = wire.next()) {
                 if (frame.type() == FrameWire.HEADERS) {
                     wire.fields(frame).forEach(field -> asked.put(field.getKey(), field.getValue()));
-                    wire.headers(frame.stream(), !answer[1].equals("200"), answer);
+                    wire.headers(frame.stream(), !response[1].equals("200"), response);
                 } else if (frame.type() == FrameWire.RST_STREAM) {
                     resets.add(frame.stream() + ":" + frame.error());
                 } else {
@@ -83,11 +83,11 @@ final class WebSocketToHttp2Test {
         try (TestBackend backend = echo();
                 TestGateway gateway = TestGateway.single(document(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(OPEN).head();
-            assertThat(answer.status()).isEqualTo(101);
-            assertThat(answer.field("Sec-WebSocket-Accept")).contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
-            assertThat(answer.field("Upgrade")).contains("websocket");
-            assertThat(answer.field("Sec-WebSocket-Protocol")).contains("chat");
+            WireMessage response = client.send(OPEN).head();
+            assertThat(response.status()).isEqualTo(101);
+            assertThat(response.field("Sec-WebSocket-Accept")).contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
+            assertThat(response.field("Upgrade")).contains("websocket");
+            assertThat(response.field("Sec-WebSocket-Protocol")).contains("chat");
             assertThat(asked)
                     .containsEntry(":method", "CONNECT")
                     .containsEntry(":protocol", "websocket")
@@ -116,9 +116,9 @@ final class WebSocketToHttp2Test {
             assertThat(client.soFar(stream).head().field("sec-websocket-accept"))
                     .isEmpty();
             client.data(stream, true, Frames.maskedText("hello"));
-            FrameClient.Answer answer = client.answer(stream);
-            assertThat(answer.body()).isEqualTo(Frames.maskedText("hello"));
-            assertThat(answer.isWhole()).isTrue();
+            FrameClient.Response response = client.answer(stream);
+            assertThat(response.body()).isEqualTo(Frames.maskedText("hello"));
+            assertThat(response.isWhole()).isTrue();
             allIsOver(gateway);
         }
     }
@@ -136,8 +136,8 @@ final class WebSocketToHttp2Test {
                 });
                 TestGateway gateway = TestGateway.single(document(backend).toString());
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(OPEN).answer();
-            assertThat(answer.status() + " " + answer.problem()).isEqualTo("502 websocket-unsupported");
+            WireMessage response = client.send(OPEN).answer();
+            assertThat(response.status() + " " + response.problem()).isEqualTo("502 websocket-unsupported");
             assertThat(asked).isEmpty();
             assertThat(client.get("/").status()).isEqualTo(204);
             assertThat(gateway.inFlight()).isZero();

@@ -41,7 +41,7 @@ final class RateLimitFilterTest {
         "DENIED,   0, 0,          0, at once",
         "DENIED,  -5, 1,          1, never less than none",
     })
-    void anAnswerSaysWhatIsLeftAndUntilWhen(
+    void aResponseSaysWhatIsLeftAndUntilWhen(
             Limiter.Admission admission, long remaining, long resetNanos, long seconds, String reason) {
         limiter.next = admission;
         limiter.remaining = remaining;
@@ -56,7 +56,7 @@ final class RateLimitFilterTest {
             assertThat(Objects.requireNonNull(exchange.denied()).status()).isEqualTo(429);
         }
         assertThat(exchange.responseFields).as(reason).isEqualTo(fields);
-        assertThat(outcome).isEqualTo(exchange.denied() == null ? Outcome.CONTINUE : Outcome.ANSWERED);
+        assertThat(outcome).isEqualTo(exchange.denied() == null ? Outcome.CONTINUE : Outcome.RESPONDED);
     }
 
     @ParameterizedTest(name = "{0} {1}: {2}, as {3}")
@@ -141,11 +141,11 @@ final class RateLimitFilterTest {
             assertThat(exchange.resumed()).isNull();
             assertThat(exchange.responseFields).isEmpty();
 
-            LimitStatus answer = new LimitStatus();
-            answer.set(4, 1);
-            Objects.requireNonNull(limiter.waiter).decided(later, answer);
+            LimitStatus response = new LimitStatus();
+            response.set(4, 1);
+            Objects.requireNonNull(limiter.waiter).decided(later, response);
             boolean admitted = later == Limiter.Admission.ADMITTED;
-            assertThat(exchange.resumed()).isEqualTo(admitted ? Outcome.CONTINUE : Outcome.ANSWERED);
+            assertThat(exchange.resumed()).isEqualTo(admitted ? Outcome.CONTINUE : Outcome.RESPONDED);
             assertThat(exchange.denied() == null).isEqualTo(admitted);
             assertThat(exchange.responseFields).contains("RateLimit: \"five\";r=4;t=1");
         }
@@ -184,11 +184,11 @@ final class RateLimitFilterTest {
         Waiter waiter;
 
         @Override
-        public Admission admit(byte[] buffer, int start, int end, long nowNanos, LimitStatus answer) {
+        public Admission admit(byte[] buffer, int start, int end, long nowNanos, LimitStatus response) {
             if (!quiet) {
                 key = Arrays.copyOfRange(buffer, start, end);
             }
-            answer.set(remaining, resetNanos);
+            response.set(remaining, resetNanos);
             return next;
         }
 

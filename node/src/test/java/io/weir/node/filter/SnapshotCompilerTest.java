@@ -220,7 +220,7 @@ final class SnapshotCompilerTest {
         limits.add(policy);
         return new Limiter() {
             @Override
-            public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
+            public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
                 return Admission.ADMITTED;
             }
 

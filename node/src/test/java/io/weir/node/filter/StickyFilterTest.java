@@ -49,7 +49,7 @@ final class StickyFilterTest {
 
     @Test
     void aNewSessionGetsWhatItsOwnerSays() {
-        desk.answers.add(TestUpstream.id(3));
+        desk.responses.add(TestUpstream.id(3));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
         assertThat(exchange.resumed()).isEqualTo(Outcome.CONTINUE);
@@ -60,7 +60,7 @@ final class StickyFilterTest {
     @Test
     void longKeysAreRememberedByTheirDigest() {
         String key = "k".repeat(StickyFilter.MAX_KEY_BYTES);
-        desk.answers.addAll(List.of(TestUpstream.id(1), TestUpstream.id(1), TestUpstream.id(1)));
+        desk.responses.addAll(List.of(TestUpstream.id(1), TestUpstream.id(1), TestUpstream.id(1)));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key + "1"));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key + "2"));
@@ -72,7 +72,7 @@ final class StickyFilterTest {
     void aSessionWhoseEndpointIsLostMovesAndTheOwnerIsToldWhichWasLost() {
         desk.cached = TestUpstream.id(2);
         upstream.endpoints()[1].status().setUsable(false);
-        desk.answers.add(TestUpstream.id(1));
+        desk.responses.add(TestUpstream.id(1));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
         assertThat(desk.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
@@ -82,7 +82,7 @@ final class StickyFilterTest {
     @Test
     void anOwnerThatHoldsOnToALostEndpointIsToldSoOnce() {
         upstream.endpoints()[1].status().setUsable(false);
-        desk.answers.addAll(List.of(TestUpstream.id(2), TestUpstream.id(4)));
+        desk.responses.addAll(List.of(TestUpstream.id(2), TestUpstream.id(4)));
         TestExchange exchange = exchange(WITH_KEY);
         filter.onRequest(exchange);
         assertThat(desk.asked)
@@ -91,7 +91,7 @@ final class StickyFilterTest {
                         "orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(4));
 
-        desk.answers.addAll(List.of(TestUpstream.id(2), TestUpstream.id(2)));
+        desk.responses.addAll(List.of(TestUpstream.id(2), TestUpstream.id(2)));
         TestExchange stubborn = exchange(WITH_KEY);
         filter.onRequest(stubborn);
         assertThat(stubborn.stuckTo()).as("it goes on without the owner").isEqualTo(TestUpstream.id(1));
@@ -112,7 +112,7 @@ final class StickyFilterTest {
         desk.cached = TestUpstream.id(2);
         upstream.endpoints()[1].status().setDraining(true);
         upstream.endpoints()[1].status().setMovesSessions(true);
-        desk.answers.add(TestUpstream.id(1));
+        desk.responses.add(TestUpstream.id(1));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
         assertThat(desk.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
@@ -126,7 +126,7 @@ final class StickyFilterTest {
     @Test
     void anEndpointThatIsNotPartOfTheUpstreamAnyMoreIsLost() {
         desk.cached = "10.9.9.9:80";
-        desk.answers.add(TestUpstream.id(1));
+        desk.responses.add(TestUpstream.id(1));
         filter.onRequest(exchange(WITH_KEY));
         assertThat(desk.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of 10.9.9.9:80");
     }
@@ -152,7 +152,7 @@ final class StickyFilterTest {
 
     private static final class FakeDesk implements SessionDesk {
         final List<String> asked = new ArrayList<>();
-        final Queue<String> answers = new ArrayDeque<>();
+        final Queue<String> responses = new ArrayDeque<>();
 
         @Nullable
         String cached;
@@ -171,7 +171,7 @@ final class StickyFilterTest {
                 Executor loop,
                 Consumer<String> then) {
             asked.add(upstream + " " + key + " " + proposed + " instead of " + lost);
-            then.accept(answers.remove());
+            then.accept(responses.remove());
         }
     }
 }

@@ -29,7 +29,7 @@ class OutboundCallsTest {
     private final OutboundCalls calls = new OutboundCalls();
 
     @Test
-    void aCallIsSentAsItIsAndItsAnswerComesBack() {
+    void aCallIsSentAsItIsAndItsResponseComesBack() {
         try (TestBackend server = TestBackend.answering(
                 request -> "HTTP/1.1 201 Created\r\nX-A: 1\r\nx-a: 2\r\n" + "Content-Length: 5\r\n\r\nhello")) {
             HttpCalls.Call call = new HttpCalls.Call(
@@ -53,7 +53,7 @@ class OutboundCallsTest {
     }
 
     @Test
-    void aRedirectIsAnAnswerAndNotFollowed() {
+    void aRedirectIsAResponseAndNotFollowed() {
         try (TestBackend server = TestBackend.answering(
                 request -> "HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\nContent-Length: 0\r\n\r\n")) {
             HttpCalls.Reply reply =
@@ -64,7 +64,7 @@ class OutboundCallsTest {
     }
 
     @Test
-    void anAnswerThatIsTooLargeIsAFailure() {
+    void aResponseThatIsTooLargeIsAFailure() {
         try (TestBackend server = TestBackend.saying("x".repeat(101))) {
             assertThatThrownBy(() -> calls.send(get(server, LONG, 100))
                             .toCompletableFuture()

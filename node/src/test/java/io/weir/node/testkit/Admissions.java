@@ -14,9 +14,9 @@ public final class Admissions {
     private final long[] sent;
     private final long[] received;
 
-    /** @param answers those that were admitted */
-    public Admissions(List<Answer> answers) {
-        List<Answer> ordered = answers.stream()
+    /** @param responses those that were admitted */
+    public Admissions(List<Answer> responses) {
+        List<Answer> ordered = responses.stream()
                 .sorted(Comparator.comparingLong(Answer::receivedNanos))
                 .toList();
         this.sent = ordered.stream().mapToLong(Answer::sentNanos).toArray();

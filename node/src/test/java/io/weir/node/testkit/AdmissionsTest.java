@@ -35,9 +35,9 @@ class AdmissionsTest {
     }
 
     private static Admissions of(IntStream atMillis) {
-        List<Answer> answers = atMillis.mapToObj(at -> new Answer(millis(at), millis(at) + 1000, 200, Map.of(), ""))
+        List<Answer> responses = atMillis.mapToObj(at -> new Answer(millis(at), millis(at) + 1000, 200, Map.of(), ""))
                 .toList();
-        return new Admissions(answers);
+        return new Admissions(responses);
     }
 
     private static long millis(long millis) {

@@ -78,23 +78,23 @@ public enum AnyWire {
                 this == H2C
                         ? frames::play
                         : connection -> connection.answerAll(request -> {
-                            Message answer =
+                            Message response =
                                     answerer.apply(Message.of(request.method() + " " + request.target(), request));
-                            return "HTTP/1.1 " + answer.start + " X\r\n" + answer.lines() + framed(answer);
+                            return "HTTP/1.1 " + response.start + " X\r\n" + response.lines() + framed(response);
                         }));
     }
 
     private static void answer(FrameBackend.Request request, UnaryOperator<Message> answerer) throws IOException {
         Map<String, String> fields = new TreeMap<>(request.fields());
         fields.keySet().removeIf(name -> name.startsWith(":"));
-        Message answer = answerer.apply(new Message(request.method() + " " + request.path(), fields, request.body()));
-        String[] pairs = answer.pairs();
+        Message response = answerer.apply(new Message(request.method() + " " + request.path(), fields, request.body()));
+        String[] pairs = response.pairs();
         String[] head = new String[pairs.length + 2];
         head[0] = ":status";
-        head[1] = answer.start;
+        head[1] = response.start;
         System.arraycopy(pairs, 0, head, 2, pairs.length);
         request.wire().headers(request.stream(), false, head);
-        request.wire().paced(request.stream(), answer.body);
+        request.wire().paced(request.stream(), response.body);
     }
 
     /** Behind the fields of a head. */
@@ -123,20 +123,20 @@ public enum AnyWire {
                 boolean bodiless = request.body.isEmpty();
                 client.send(request.start + " HTTP/1.1\r\nHost: example.com\r\n" + request.lines()
                         + (bodiless ? "\r\n" : framed(request)));
-                WireMessage answer = method.equals("HEAD") ? client.answerToHead() : client.answer();
-                return Message.of(String.valueOf(answer.status()), answer);
+                WireMessage response = method.equals("HEAD") ? client.answerToHead() : client.answer();
+                return Message.of(String.valueOf(response.status()), response);
             }
         }
         try (FrameClient client = FrameClient.plain(gateway.address("public"))) {
             int stream = client.request(method, target, request.body.isEmpty(), request.pairs());
             send(client, stream, request.body);
-            FrameClient.Answer answer = client.answer(stream);
+            FrameClient.Response response = client.answer(stream);
             Map<String, String> fields = new TreeMap<>();
-            answer.head()
+            response.head()
                     .fields()
                     .forEach(field -> fields.merge(field.getKey(), field.getValue(), (a, b) -> a + "|" + b));
             fields.remove(":status");
-            return new Message(String.valueOf(answer.status()), fields, answer.body());
+            return new Message(String.valueOf(response.status()), fields, response.body());
         }
     }
 

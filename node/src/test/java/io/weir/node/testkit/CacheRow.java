@@ -18,12 +18,12 @@ public final class CacheRow {
     public static void check(
             CacheScripts scripts,
             @Nullable String first,
-            String answer,
+            String response,
             @Nullable String second,
             @Nullable String next,
             String expected,
             String rule) {
-        CacheScripts.Script script = scripts.script(text(answer), text(next).isEmpty() ? text(answer) : text(next));
+        CacheScripts.Script script = scripts.script(text(response), text(next).isEmpty() ? text(response) : text(next));
         WireMessage before = script.ask(text(first));
         WireMessage after = script.ask(text(second));
         String[] words = expected.split(" ");

@@ -53,9 +53,9 @@ public final class CacheScripts implements AutoCloseable {
         return backend;
     }
 
-    /** @param answers in order, the last one again and again */
-    public Script script(String... answers) {
-        Script script = new Script("/script-" + number.incrementAndGet(), List.of(answers));
+    /** @param responses in order, the last one again and again */
+    public Script script(String... responses) {
+        Script script = new Script("/script-" + number.incrementAndGet(), List.of(responses));
         scripts.put(script.path, script);
         return script;
     }
@@ -92,12 +92,12 @@ public final class CacheScripts implements AutoCloseable {
     /** What one path answers, and what was asked of it. */
     public final class Script {
         private final String path;
-        private final List<String> answers;
+        private final List<String> responses;
         private final List<WireMessage> asked = new ArrayList<>();
 
-        private Script(String path, List<String> answers) {
+        private Script(String path, List<String> responses) {
             this.path = path;
-            this.answers = answers;
+            this.responses = responses;
         }
 
         public String path() {
@@ -112,7 +112,7 @@ public final class CacheScripts implements AutoCloseable {
         private synchronized String next(WireMessage request) {
             asked.add(request);
             String spec =
-                    answers.get(Math.min(asked.size(), answers.size()) - 1).strip();
+                    responses.get(Math.min(asked.size(), responses.size()) - 1).strip();
             int status = 200;
             if (spec.matches("\\d{3}( .*)?")) {
                 status = Integer.parseInt(spec.substring(0, 3));

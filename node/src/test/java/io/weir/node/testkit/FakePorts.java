@@ -180,8 +180,8 @@ public final class FakePorts {
 
     private record Same(Limiter.Admission admission) implements Limiter {
         @Override
-        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
-            answer.set(0, 1_000_000_000L);
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
+            response.set(0, 1_000_000_000L);
             return admission;
         }
 

@@ -23,13 +23,13 @@ public final class FrameClient extends FramePeer {
 
     private static final long DEFAULT_WINDOW = 65_535;
 
-    private final Map<Integer, Answer> answers = new HashMap<>();
+    private final Map<Integer, Response> responses = new HashMap<>();
     private @Nullable Frame goAway;
     private final Map<Integer, Long> windows = new HashMap<>();
     private int nextStream = 1;
 
     /** What came on one stream. */
-    public static final class Answer {
+    public static final class Response {
         private final List<Frame> heads = new ArrayList<>();
         private final ByteArrayOutputStream body = new ByteArrayOutputStream();
         private boolean ended;
@@ -193,44 +193,44 @@ public final class FrameClient extends FramePeer {
     }
 
     /** What came on a stream so far. */
-    public Answer soFar(int stream) {
-        return answers.computeIfAbsent(stream, any -> new Answer());
+    public Response soFar(int stream) {
+        return responses.computeIfAbsent(stream, any -> new Response());
     }
 
     /** Reads until the stream has ended in whatever way, and opens windows meanwhile. */
-    public Answer answer(int stream) {
-        Answer answer = soFar(stream);
-        while (!answer.ended && answer.reset == null) {
+    public Response answer(int stream) {
+        Response response = soFar(stream);
+        while (!response.ended && response.reset == null) {
             take(true);
         }
-        return answer;
+        return response;
     }
 
     /** Reads until the stream is reset. */
     public Http2Code resetOf(int stream) {
-        Answer answer = soFar(stream);
-        while (answer.reset == null) {
+        Response response = soFar(stream);
+        while (response.reset == null) {
             take(true);
         }
-        return answer.reset.code();
+        return response.reset.code();
     }
 
     /** Reads until the head of an answer is there; opens no windows. */
-    public Answer head(int stream) {
-        Answer answer = soFar(stream);
-        while (answer.heads.isEmpty() && answer.reset == null) {
+    public Response head(int stream) {
+        Response response = soFar(stream);
+        while (response.heads.isEmpty() && response.reset == null) {
             take(false);
         }
-        return answer;
+        return response;
     }
 
     /** Reads until at least so many bytes of the body are there; opens no windows. */
-    public Answer bytes(int stream, int count) {
-        Answer answer = soFar(stream);
-        while (answer.body.size() < count && answer.reset == null) {
+    public Response bytes(int stream, int count) {
+        Response response = soFar(stream);
+        while (response.body.size() < count && response.reset == null) {
             take(false);
         }
-        return answer;
+        return response;
     }
 
     /** Reads until the server says GOAWAY. */
@@ -275,11 +275,11 @@ public final class FrameClient extends FramePeer {
     private Frame take(boolean open) {
         Frame frame = next().orElseThrow(() -> new IllegalStateException("the connection has ended; " + goAway));
         acknowledge(frame);
-        Answer answer = frame.stream() == 0 ? null : soFar(frame.stream());
+        Response response = frame.stream() == 0 ? null : soFar(frame.stream());
         switch (frame.type()) {
-            case Frame.HEADERS -> Objects.requireNonNull(answer).heads.add(frame);
+            case Frame.HEADERS -> Objects.requireNonNull(response).heads.add(frame);
             case Frame.DATA -> {
-                Objects.requireNonNull(answer).body.writeBytes(frame.payload());
+                Objects.requireNonNull(response).body.writeBytes(frame.payload());
                 if (open && frame.payload().length > 0) {
                     window(0, frame.payload().length);
                     if (!frame.isEnd()) {
@@ -287,15 +287,15 @@ public final class FrameClient extends FramePeer {
                     }
                 }
             }
-            case Frame.RST_STREAM -> Objects.requireNonNull(answer).reset = frame;
+            case Frame.RST_STREAM -> Objects.requireNonNull(response).reset = frame;
             case Frame.GOAWAY -> goAway = frame;
             case Frame.WINDOW_UPDATE ->
                 windows.merge(
                         frame.stream(), DEFAULT_WINDOW + frame.first(), (before, fresh) -> before + frame.first());
             default -> {}
         }
-        if (answer != null) {
-            answer.ended |= frame.isEnd();
+        if (response != null) {
+            response.ended |= frame.isEnd();
         }
         return frame;
     }

@@ -101,14 +101,14 @@ public final class GrpcBackend implements AutoCloseable {
         }
     }
 
-    private void unary(Function<String, String> answer, String request, StreamObserver<String> out) {
+    private void unary(Function<String, String> response, String request, StreamObserver<String> out) {
         if (request.equals(SILENCE)) {
             ((ServerCallStreamObserver<String>) out).setOnCancelHandler(cancelled::incrementAndGet);
             silent.incrementAndGet();
             return;
         }
         try {
-            String text = answer.apply(request);
+            String text = response.apply(request);
             out.onNext(text);
             out.onCompleted();
         } catch (StatusRuntimeException e) {

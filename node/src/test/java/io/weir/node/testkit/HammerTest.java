@@ -17,7 +17,7 @@ class HammerTest {
     private Path folder;
 
     @Test
-    void aConnectionCarriesOneAnswerAfterTheOtherWithTimesInOrder() throws IOException {
+    void aConnectionCarriesOneResponseAfterTheOtherWithTimesInOrder() throws IOException {
         try (DemoBackend backend = DemoBackend.start("b1", 0);
                 KeepAliveClient client = new KeepAliveClient(backend.port())) {
             Answer first = client.get("/a", "X-Seen: yes\r\n");

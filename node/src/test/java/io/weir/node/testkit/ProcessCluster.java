@@ -233,9 +233,9 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** The body of an admin answer that must be 200. */
     public String get(int node, String path) {
-        HttpResponse<String> answer = send(authorized(node, path));
-        assertThat(answer.statusCode()).as(path + ": " + answer.body()).isEqualTo(200);
-        return answer.body();
+        HttpResponse<String> response = send(authorized(node, path));
+        assertThat(response.statusCode()).as(path + ": " + response.body()).isEqualTo(200);
+        return response.body();
     }
 
     /** Replaces the document, at the revision that node 0 has now. */
@@ -244,11 +244,11 @@ public final class ProcessCluster implements AutoCloseable {
                 .headers()
                 .firstValue("ETag")
                 .orElseThrow();
-        HttpResponse<String> answer = send(authorized(node, "/v1/config")
+        HttpResponse<String> response = send(authorized(node, "/v1/config")
                 .header("If-Match", etag)
                 .header("Content-Type", "application/yaml")
                 .PUT(BodyPublishers.ofString(document)));
-        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 204);
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
     }
 
     /** Replaces whatever document is live, or not. */

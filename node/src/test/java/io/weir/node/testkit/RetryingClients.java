@@ -45,11 +45,11 @@ public final class RetryingClients implements AutoCloseable {
         while (!stopped) {
             try (KeepAliveClient client = new KeepAliveClient(ports.get(at % ports.size()))) {
                 while (!stopped) {
-                    Answer answer = client.get(path, "");
-                    if (answer.status() == 200) {
+                    Answer response = client.get(path, "");
+                    if (response.status() == 200) {
                         answered.incrementAndGet();
                     } else {
-                        lost.add(new Lost(sent, answer.receivedNanos(), answer.status() + " " + answer.body()));
+                        lost.add(new Lost(sent, response.receivedNanos(), response.status() + " " + response.body()));
                     }
                     reasons.clear();
                     LockSupport.parkNanos(PAUSE_NANOS);

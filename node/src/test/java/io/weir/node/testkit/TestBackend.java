@@ -99,9 +99,9 @@ public final class TestBackend implements AutoCloseable {
         }
     }
 
-    /** Answers every request of a connection with what {@code answer} makes of it, byte for byte. */
-    public static TestBackend answering(Function<WireMessage, String> answer) {
-        return playing(connection -> connection.answerAll(answer));
+    /** Answers every request of a connection with what {@code response} makes of it, byte for byte. */
+    public static TestBackend answering(Function<WireMessage, String> response) {
+        return playing(connection -> connection.answerAll(response));
     }
 
     /** Answers every request with 200 and {@code body}. */
@@ -251,9 +251,9 @@ public final class TestBackend implements AutoCloseable {
             return this;
         }
 
-        public void answerAll(Function<WireMessage, String> answer) throws IOException {
+        public void answerAll(Function<WireMessage, String> response) throws IOException {
             while (true) {
-                write(answer.apply(request()));
+                write(response.apply(request()));
             }
         }
 

@@ -41,11 +41,11 @@ public final class TestBrowser {
     /** Goes to a page, and on to where that sends it; answers the last page. */
     public HttpResponse<String> visit(String url) {
         hops.clear();
-        HttpResponse<String> answer = step(url);
-        for (int i = 0; i < MAX_HOPS && answer.statusCode() / 100 == 3; i++) {
-            answer = step(answer.headers().firstValue("Location").orElseThrow());
+        HttpResponse<String> response = step(url);
+        for (int i = 0; i < MAX_HOPS && response.statusCode() / 100 == 3; i++) {
+            response = step(response.headers().firstValue("Location").orElseThrow());
         }
-        return answer;
+        return response;
     }
 
     /** Goes to a page, and no further. */
@@ -69,9 +69,9 @@ public final class TestBrowser {
                 .collect(Collectors.joining("; "));
         HttpRequest request = (own.isEmpty() ? builder : builder.header("Cookie", own)).build();
         try {
-            HttpResponse<String> answer = client.send(request, HttpResponse.BodyHandlers.ofString());
-            answer.headers().allValues("Set-Cookie").forEach(this::keep);
-            return answer;
+            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            response.headers().allValues("Set-Cookie").forEach(this::keep);
+            return response;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class TestCertificates implements Certificates {
     private final Map<String, CertificateMaterial> current = new ConcurrentHashMap<>();
     private final Map<String, CertificateMaterial> challenges = new ConcurrentHashMap<>();
-    private final Map<String, String> answers = new ConcurrentHashMap<>();
+    private final Map<String, String> responses = new ConcurrentHashMap<>();
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
 
     /** A new one, or another in its place. */
@@ -39,8 +39,8 @@ public final class TestCertificates implements Certificates {
     }
 
     /** What {@code /.well-known/acme-challenge/TOKEN} answers. */
-    public TestCertificates answer(String token, String answer) {
-        answers.put(token, answer);
+    public TestCertificates answer(String token, String response) {
+        responses.put(token, response);
         return this;
     }
 
@@ -56,7 +56,7 @@ public final class TestCertificates implements Certificates {
 
     @Override
     public @Nullable String httpChallenge(String token) {
-        return answers.get(token);
+        return responses.get(token);
     }
 
     @Override

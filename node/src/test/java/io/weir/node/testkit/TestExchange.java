@@ -46,7 +46,7 @@ public final class TestExchange implements StubContext, CoreContext {
     public final List<String> responseFields = new ArrayList<>();
     public final List<String> requestLines = new ArrayList<>();
     /** Own answers: status, space, body. */
-    public final List<String> answers = new ArrayList<>();
+    public final List<String> responses = new ArrayList<>();
 
     public final List<String> cookies = new ArrayList<>();
 
@@ -240,7 +240,7 @@ public final class TestExchange implements StubContext, CoreContext {
     public Filter.Outcome collect(int mostBytes, Runnable then) {
         if (unread.length > mostBytes) {
             deny(Problem.of(413, "body-too-large", "The request body is too large"));
-            return Filter.Outcome.ANSWERED;
+            return Filter.Outcome.RESPONDED;
         }
         body = unread;
         return Filter.Outcome.CONTINUE;
@@ -258,7 +258,7 @@ public final class TestExchange implements StubContext, CoreContext {
 
     @Override
     public void send(int status, String contentType, byte[] body) {
-        answers.add(status + " " + new String(body, StandardCharsets.UTF_8));
+        responses.add(status + " " + new String(body, StandardCharsets.UTF_8));
     }
 
     @Override

@@ -35,9 +35,9 @@ public final class TestIssuer implements AutoCloseable {
     }
 
     /** A token that it has issued, and that says nothing itself. */
-    public String opaque(Map<String, ?> answer) {
+    public String opaque(Map<String, ?> response) {
         String token = "opaque-" + opaque.size() + "/+= &%";
-        opaque.put(token, JSONObjectUtils.toJSONString(answer));
+        opaque.put(token, JSONObjectUtils.toJSONString(response));
         return token;
     }
 

@@ -125,7 +125,7 @@ public final class TestLogins {
         }
         Map<String, Object> claims = claims(user);
         claims.put("nonce", asked.getOrDefault("nonce", ""));
-        Map<String, Object> answer = new HashMap<>(Map.of(
+        Map<String, Object> response = new HashMap<>(Map.of(
                 "access_token",
                 "x",
                 "token_type",
@@ -135,9 +135,9 @@ public final class TestLogins {
                 "id_token",
                 issuer.key().sign(change.apply(claims))));
         if (refreshes) {
-            answer.put("refresh_token", refreshToken(user));
+            response.put("refresh_token", refreshToken(user));
         }
-        TestIssuer.send(exchange, 200, JSONObjectUtils.toJSONString(answer));
+        TestIssuer.send(exchange, 200, JSONObjectUtils.toJSONString(response));
     }
 
     private Map<String, Object> claims(String of) {
@@ -162,12 +162,12 @@ public final class TestLogins {
             return;
         }
         refreshed.incrementAndGet();
-        Map<String, Object> answer = new HashMap<>(
+        Map<String, Object> response = new HashMap<>(
                 Map.of("access_token", "access " + of, "token_type", "Bearer", "refresh_token", refreshToken(of)));
         if (sendsIdTokens) {
-            answer.put("id_token", issuer.key().sign(change.apply(claims(of))));
+            response.put("id_token", issuer.key().sign(change.apply(claims(of))));
         }
-        TestIssuer.send(exchange, 200, JSONObjectUtils.toJSONString(answer));
+        TestIssuer.send(exchange, 200, JSONObjectUtils.toJSONString(response));
     }
 
     void userInfo(HttpExchange exchange) throws IOException {

@@ -163,8 +163,8 @@ final class CacheFieldsTest {
             Age: 100            | If-None-Match: "a"  | §4 whatever the status
             Age: 100            | Range: bytes=0-1    | §4 whatever the status
             """)
-    void whatIsFromTheStoreSaysHowOldItIs(String answer, String second, String rule) {
-        CacheScripts.Script script = scripts.script("Cache-Control: max-age=6000 ;; ETag: \"a\" ;; " + answer);
+    void whatIsFromTheStoreSaysHowOldItIs(String response, String second, String rule) {
+        CacheScripts.Script script = scripts.script("Cache-Control: max-age=6000 ;; ETag: \"a\" ;; " + response);
         script.ask("");
         WireMessage stored = script.ask(second == null ? "" : second);
 

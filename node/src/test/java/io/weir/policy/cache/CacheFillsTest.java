@@ -55,7 +55,7 @@ final class CacheFillsTest {
     }
 
     @Test
-    void whoWaitsHasTheAnswerWhileItComes() {
+    void whoWaitsHasTheResponseWhileItComes() {
         CountDownLatch go = new CountDownLatch(1);
         try (TestBackend backend = halting(go);
                 TestGateway gateway = TestGateway.start(document(backend));

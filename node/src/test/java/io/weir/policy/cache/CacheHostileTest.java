@@ -40,8 +40,8 @@ final class CacheHostileTest {
     }
 
     private record Scene(TestBackend backend, TestGateway gateway, WireClient client) implements AutoCloseable {
-        static Scene of(String cache, Function<WireMessage, String> answer) {
-            TestBackend backend = TestBackend.answering(answer);
+        static Scene of(String cache, Function<WireMessage, String> response) {
+            TestBackend backend = TestBackend.answering(response);
             TestGateway gateway = TestGateway.start(document(backend, cache));
             return new Scene(backend, gateway, gateway.client());
         }
@@ -349,10 +349,10 @@ final class CacheHostileTest {
             for (int i = 0; i < 700; i++) {
                 ranges.append(",").append(i * 7 % 5000).append('-');
             }
-            WireMessage answer = scene.client.get("/a", "Range: " + ranges + "\r\n");
+            WireMessage response = scene.client.get("/a", "Range: " + ranges + "\r\n");
 
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.body()).hasSize(5000);
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.body()).hasSize(5000);
         }
     }
 

@@ -72,7 +72,7 @@ final class CacheInvalidationTest {
             Location: http://[{PATH}                        | false | §4.4 not what is malformed
             Link: <PATH>                                    | false | §4.4 not what other fields name
             """)
-    void whatAnAnswerNamesIsInvalidatedAsWell(String field, boolean dropped, String rule) {
+    void whatAResponseNamesIsInvalidatedAsWell(String field, boolean dropped, String rule) {
         CacheScripts.Script named = scripts.script("Cache-Control: max-age=60");
         CacheScripts.Script posted =
                 scripts.script("201 " + field.replace("{PATH}", named.path()).replace("PATH", named.path()));

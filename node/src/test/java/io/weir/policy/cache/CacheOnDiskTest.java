@@ -146,9 +146,9 @@ final class CacheOnDiskTest {
 
     private static String get(CacheCircle.Node node) {
         try (WireClient client = node.gateway().client()) {
-            WireMessage answer = client.get("/a");
-            assertEquals(200, answer.status());
-            return answer.field("Cache-Status").orElse("");
+            WireMessage response = client.get("/a");
+            assertEquals(200, response.status());
+            return response.field("Cache-Status").orElse("");
         }
     }
 

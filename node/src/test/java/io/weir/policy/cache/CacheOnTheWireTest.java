@@ -47,8 +47,8 @@ final class CacheOnTheWireTest {
 
     /** What a client and a backend see of each other. */
     private record Scene(TestBackend backend, TestGateway gateway, WireClient client) implements AutoCloseable {
-        static Scene of(Function<WireMessage, String> answer) {
-            TestBackend backend = TestBackend.answering(answer);
+        static Scene of(Function<WireMessage, String> response) {
+            TestBackend backend = TestBackend.answering(response);
             TestGateway gateway = TestGateway.start(document(backend));
             return new Scene(backend, gateway, gateway.client());
         }
@@ -120,7 +120,7 @@ final class CacheOnTheWireTest {
 
     /** §4.1: many backends forget {@code Vary} where nothing was said that they could go by. */
     @Test
-    void theAnswerToWhoHasNoPreferenceTakesNobodysPlace() {
+    void theResponseToWhoHasNoPreferenceTakesNobodysPlace() {
         try (Scene scene = Scene.of(CacheOnTheWireTest::byKind)) {
             scene.client.get("/a", "X-Kind: k\r\n");
             assertEquals("", scene.client.get("/a").body());
@@ -132,7 +132,7 @@ final class CacheOnTheWireTest {
     }
 
     @Test
-    void oneAnswerIsForAllWhenTheBackendStopsTellingThemApart() {
+    void oneResponseIsForAllWhenTheBackendStopsTellingThemApart() {
         AtomicInteger asked = new AtomicInteger();
         Function<WireMessage, String> backend = request -> answer(
                 "Cache-Control: max-age=60\r\n" + (asked.getAndIncrement() == 0 ? "Vary: X-Kind\r\n" : ""),
@@ -431,7 +431,7 @@ final class CacheOnTheWireTest {
                 WireClient client = gateway.client();
                 FrameClient frames = FrameClient.plain(gateway.address("public"))) {
             client.get("/a");
-            FrameClient.Answer hit = frames.answer(frames.get("/a"));
+            FrameClient.Response hit = frames.answer(frames.get("/a"));
 
             assertEquals(body, hit.body());
             assertTrue(hit.head().field("cache-status").orElse("").startsWith("weir; hit; ttl="));

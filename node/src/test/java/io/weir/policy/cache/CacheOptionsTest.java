@@ -37,9 +37,9 @@ final class CacheOptionsTest {
             'key: { headers: [X-Tenant] }' | 200 Cache-Control: max-age=60 | X-Other: t         | 1 | §2 one that is not
             'key: { headers: [X-Host] }'   | 200 Cache-Control: max-age=60 | X-Host: t          | 2 | §2 a field that is of the key
             """)
-    void options(String option, String answer, String second, int asked, String reason) {
+    void options(String option, String response, String second, int asked, String reason) {
         try (CacheScripts scripts = new CacheScripts(", " + option.replace("'", ""))) {
-            CacheScripts.Script script = scripts.script(answer);
+            CacheScripts.Script script = scripts.script(response);
             script.ask("");
             script.ask(second == null ? "" : second);
             script.ask("");
@@ -65,10 +65,10 @@ final class CacheOptionsTest {
 
     @Test
     void tagsReachClientsUnlessTheyAreStripped() {
-        String answer = "Cache-Control: max-age=60 ;; Cache-Tag: a, b ;; Surrogate-Key: c";
+        String response = "Cache-Control: max-age=60 ;; Cache-Tag: a, b ;; Surrogate-Key: c";
         for (boolean strips : List.of(true, false)) {
             try (CacheScripts scripts = new CacheScripts(", strip-tags: " + strips)) {
-                CacheScripts.Script script = scripts.script(answer);
+                CacheScripts.Script script = scripts.script(response);
                 for (WireMessage message : List.of(script.ask(""), script.ask(""))) {
                     assertThat(message.field("Cache-Tag").isEmpty()).isEqualTo(strips);
                     assertThat(message.field("Surrogate-Key").isEmpty()).isEqualTo(strips);

@@ -38,8 +38,8 @@ final class CachePartsTest {
     }
 
     private record Scene(TestBackend backend, TestGateway gateway, WireClient client) implements AutoCloseable {
-        static Scene of(Function<WireMessage, String> answer) {
-            return of(TestBackend.answering(answer), "4MiB");
+        static Scene of(Function<WireMessage, String> response) {
+            return of(TestBackend.answering(response), "4MiB");
         }
 
         static Scene of(TestBackend backend, String mostEntry) {

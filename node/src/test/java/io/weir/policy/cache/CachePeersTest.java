@@ -53,8 +53,8 @@ final class CachePeersTest {
         }
     }
 
-    private static String status(WireMessage answer) {
-        return answer.field("Cache-Status").orElse("");
+    private static String status(WireMessage response) {
+        return response.field("Cache-Status").orElse("");
     }
 
     @Test

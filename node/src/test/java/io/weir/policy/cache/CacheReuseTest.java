@@ -78,8 +78,8 @@ final class CacheReuseTest {
             | Cache-Control: max-age=60 ;; Age: 90 | | 503 | asked 503 | §4.3.3 nobody allowed it
             | Cache-Control: max-age=60 ;; ETag: "a" ;; Age: 90 | | 503 | replaced 503 | §4.3.3 an error is given on
             """)
-    void directives(String first, String answer, String second, String next, String expected, String rule) {
-        CacheRow.check(scripts, first, answer, second, next, expected, rule);
+    void directives(String first, String response, String second, String next, String expected, String rule) {
+        CacheRow.check(scripts, first, response, second, next, expected, rule);
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
@@ -130,8 +130,8 @@ final class CacheReuseTest {
             Host: a.example | Cache-Control: max-age=60 | Host: a.example:443 | | asked | RFC 9110 §4.2.3 another scheme's port
             | Cache-Control: max-age=60 | POST Content-Length: 0 | 201 X: 1 | asked 201 | §4 an unsafe method is written through
             """)
-    void variants(String first, String answer, String second, String next, String expected, String rule) {
-        CacheRow.check(scripts, first, answer, second, next, expected, rule);
+    void variants(String first, String response, String second, String next, String expected, String rule) {
+        CacheRow.check(scripts, first, response, second, next, expected, rule);
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
@@ -187,7 +187,7 @@ final class CacheReuseTest {
             If-None-Match: "a" | 304 Cache-Control: max-age=60 ;; ETag: "a" | | Cache-Control: max-age=60 | asked 200 | §3 a 304 that confirms what is not stored
             If-None-Match: "a" | 304 ETag: "a" | If-None-Match: "a" | 304 ETag: "a" | asked 304 | §4.3.2 the client's condition goes to the backend as it is
             """)
-    void validation(String first, String answer, String second, String next, String expected, String rule) {
-        CacheRow.check(scripts, "404".equals(first) ? "" : first, answer, second, next, expected, rule);
+    void validation(String first, String response, String second, String next, String expected, String rule) {
+        CacheRow.check(scripts, "404".equals(first) ? "" : first, response, second, next, expected, rule);
     }
 }

@@ -85,8 +85,8 @@ final class CacheRulesTest {
             | Cache-Control: max-age=60 | Authorization: x | | asked | §3.5 what was for nobody in particular is not
             Cookie: a=b | Cache-Control: max-age=60 | Cookie: c=d | | stored | §3 a cookie of a request alone changes nothing
             """)
-    void storing(String first, String answer, String second, String next, String expected, String rule) {
-        CacheRow.check(scripts, first, answer, second, next, expected, rule);
+    void storing(String first, String response, String second, String next, String expected, String rule) {
+        CacheRow.check(scripts, first, response, second, next, expected, rule);
     }
 
     @ParameterizedTest(name = "{1}: {0}")
@@ -208,8 +208,8 @@ final class CacheRulesTest {
             | Cache-Control: max-age=60 ;; Age: 7200 ;; Age: 0 | | | asked | §5.1 the first of several lines
             | Cache-Control: max-age=60 ;; Age: 99999999999999999999 | | | asked | §1.2.2 more than an integer holds
             """)
-    void freshness(String first, String answer, String second, String next, String expected, String rule) {
-        CacheRow.check(scripts, first, answer, second, next, expected, rule);
+    void freshness(String first, String response, String second, String next, String expected, String rule) {
+        CacheRow.check(scripts, first, response, second, next, expected, rule);
     }
 
     @ParameterizedTest(name = "{5}: {0} -> {1}, {2} -> {3}: {4}")
@@ -253,7 +253,7 @@ final class CacheRulesTest {
             | Surrogate-Control: max-age=60 | | | asked | RFC 9213 §2.2 a field that this cache does not look at
             | Other-Cache-Control: no-store ;; Cache-Control: max-age=60 | | | stored | RFC 9213 §2.4 the end of a name makes no target
             """)
-    void targeted(String first, String answer, String second, String next, String expected, String rule) {
-        CacheRow.check(scripts, first, answer, second, next, expected, rule);
+    void targeted(String first, String response, String second, String next, String expected, String rule) {
+        CacheRow.check(scripts, first, response, second, next, expected, rule);
     }
 }

@@ -46,8 +46,8 @@ final class CacheStatusTest {
             Cache-Control: max-age=60, stale-if-error=60 ;; Age: 70 | | 502 X: 1 | weir; fwd=stale; fwd-status=502; ttl=-10; detail=stale-if-error | RFC 9211 §2.4 better than an error
             404 Cache-Control: max-age=60 | | | weir; hit; ttl=60 | RFC 9211 §2.1 whatever its status
             """)
-    void whatHappened(String answer, String second, String next, String expected, String rule) {
-        CacheScripts.Script script = scripts.script(answer, next == null ? answer : next);
+    void whatHappened(String response, String second, String next, String expected, String rule) {
+        CacheScripts.Script script = scripts.script(response, next == null ? response : next);
         script.ask("");
         WireMessage after = script.ask(second == null ? "" : second);
 

@@ -144,7 +144,7 @@ final class CacheThroughDeathsTest {
             ETag: W/"e"  | ETag: W/"e"  | it means the same, but may have other bytes
             X-No: tag    | X-No: tag    | nobody says that it is the same
             """)
-    void whereTheRestMayBeOfSomethingElseTheAnswerIsCutOff(String first, String others, String reason) {
+    void whereTheRestMayBeOfSomethingElseTheResponseIsCutOff(String first, String others, String reason) {
         CountDownLatch go = new CountDownLatch(1);
         try (TestBackend backend = halting(go, first + "\r\n", others + "\r\n");
                 CacheCircle circle = circle(backend)) {
@@ -191,7 +191,7 @@ final class CacheThroughDeathsTest {
     }
 
     @Test
-    void aBackendThatPausesWithinItsAnswerIsNotTakenForADeadNode() {
+    void aBackendThatPausesWithinItsResponseIsNotTakenForADeadNode() {
         CountDownLatch go = new CountDownLatch(1);
         AtomicInteger asked = new AtomicInteger();
         TestBackend backend = TestBackend.playing(connection -> {

@@ -92,9 +92,9 @@ final class GraphqlOnTheWireTest {
             """)
     void whatPasses(String type, String body, int status, String problem, String reason) {
         talk(LIMITS, (client, backend) -> {
-            WireMessage answer = client.send(post(type, body)).answer();
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.problem()).as(reason).isEqualTo(problem);
+            WireMessage response = client.send(post(type, body)).answer();
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.problem()).as(reason).isEqualTo(problem);
             if (status == 200) {
                 assertThat(backend.request().body()).isEqualTo(body);
             } else {
@@ -128,9 +128,9 @@ final class GraphqlOnTheWireTest {
     void whatPassesInAQuery(String method, String query, int status, String problem, String reason) {
         talk(LIMITS, (client, backend) -> {
             client.send(method + " /graphql?" + query + " HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
-            WireMessage answer = method.equals("HEAD") ? client.answerToHead() : client.answer();
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.problem()).as(reason).isEqualTo(problem);
+            WireMessage response = method.equals("HEAD") ? client.answerToHead() : client.answer();
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.problem()).as(reason).isEqualTo(problem);
         });
     }
 
@@ -159,20 +159,20 @@ final class GraphqlOnTheWireTest {
     }
 
     @Test
-    void anAnswerHasTheMessageThatClientsLookFor() {
+    void aResponseHasTheMessageThatClientsLookFor() {
         talk(LIMITS, (client, backend) -> {
             client.send(post(
                     "application/json", "{\"extensions\":{\"persistedQuery\":{\"version\":1,\"sha256Hash\":\"ab\"}}}"));
-            WireMessage answer = client.answer();
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.body()).contains("\"errors\":[{\"message\":\"PersistedQueryNotFound\"");
+            WireMessage response = client.answer();
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.body()).contains("\"errors\":[{\"message\":\"PersistedQueryNotFound\"");
         });
     }
 
     private static void assertKnown(String policy, String body, Consumer<WireMessage> seen) {
         talk(policy, (client, backend) -> {
-            WireMessage answer = client.send(post("application/json", body)).answer();
-            assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+            WireMessage response = client.send(post("application/json", body)).answer();
+            assertThat(response.status()).as(response.body()).isEqualTo(200);
             seen.accept(backend.request());
         });
     }
@@ -197,9 +197,9 @@ final class GraphqlOnTheWireTest {
     @Test
     void whatIsPersistedIsHeldToTheLimitsToo() {
         talk("{ max-depth: 2, " + KNOWN.substring(1), (client, backend) -> {
-            WireMessage answer = client.send(post("application/json", "{\"documentId\":\"all\"}"))
+            WireMessage response = client.send(post("application/json", "{\"documentId\":\"all\"}"))
                     .answer();
-            assertThat(answer.problem()).isEqualTo("graphql-limits");
+            assertThat(response.problem()).isEqualTo("graphql-limits");
         });
     }
 
@@ -210,9 +210,9 @@ final class GraphqlOnTheWireTest {
         assertKnown(only, "{\"query\":\"query Shop { shop }\"}", request -> assertThat(request.body())
                 .contains("Shop"));
         talk(only, (client, backend) -> {
-            WireMessage answer = client.send(post("application/json", "{\"query\":\"{ shop }\"}"))
+            WireMessage response = client.send(post("application/json", "{\"query\":\"{ shop }\"}"))
                     .answer();
-            assertThat(answer.problem()).isEqualTo("graphql-not-persisted");
+            assertThat(response.problem()).isEqualTo("graphql-not-persisted");
         });
     }
 

@@ -55,9 +55,9 @@ final class HostileQueriesTest {
         return post(("{\"query\":\"" + escaped + "\"}").getBytes(StandardCharsets.UTF_8));
     }
 
-    private void assertRefused(WireMessage answer, String why) {
-        assertThat(answer.status()).as("%s: %s", why, answer).isBetween(400, 413);
-        assertThat(answer.problem()).as(why).isNotEmpty();
+    private void assertRefused(WireMessage response, String why) {
+        assertThat(response.status()).as("%s: %s", why, response).isBetween(400, 413);
+        assertThat(response.problem()).as(why).isNotEmpty();
         assertThat(backend.requests()).as(why).isEmpty();
     }
 
@@ -81,10 +81,11 @@ final class HostileQueriesTest {
             """)
     void costs(String query, String variable, String why) {
         String variables = variable.equals("-") ? "" : ",\"variables\":{\"n\":" + variable + "}";
-        WireMessage answer = post(("{\"query\":\"" + query + "\"" + variables + "}").getBytes(StandardCharsets.UTF_8));
+        WireMessage response =
+                post(("{\"query\":\"" + query + "\"" + variables + "}").getBytes(StandardCharsets.UTF_8));
 
-        assertRefused(answer, why);
-        assertThat(answer.problem()).as(why).isIn("graphql-limits", "json-limits");
+        assertRefused(response, why);
+        assertThat(response.problem()).as(why).isIn("graphql-limits", "json-limits");
     }
 
     /** Each fragment spreads the next twice: 2^100 fields, counted at once. */
@@ -154,9 +155,9 @@ final class HostileQueriesTest {
             for (int length = random.nextInt(25); length > 0; length--) {
                 query.append(words[random.nextInt(words.length)]).append(' ');
             }
-            WireMessage answer = query(query.toString().replace("\n", " "));
-            assertThat(answer.status())
-                    .as("seed %s, %s: %s", seed, query, answer)
+            WireMessage response = query(query.toString().replace("\n", " "));
+            assertThat(response.status())
+                    .as("seed %s, %s: %s", seed, query, response)
                     .isIn(200, 400, 403);
         }
     }

@@ -59,7 +59,7 @@ final class GrpcWebTest {
     }
 
     /** Messages of an answer, then its trailers. */
-    private record WebReply(WireMessage answer, List<byte[]> messages, String trailers) {}
+    private record WebReply(WireMessage response, List<byte[]> messages, String trailers) {}
 
     private static WebReply call(TestGateway to, String method, String request, String type, String fields) {
         byte[] frame = GrpcFrames.frame(0, LibraryBackend.message("GetBookRequest", request));
@@ -67,18 +67,18 @@ final class GrpcWebTest {
                 ? Base64.getEncoder().encode(frame)
                 : frame;
         try (WireClient client = to.client()) {
-            WireMessage answer = client.send("POST /weir.test.Library/" + method
+            WireMessage response = client.send("POST /weir.test.Library/" + method
                             + " HTTP/1.1\r\nHost: a.example\r\nContent-Type: " + type + "\r\nX-Grpc-Web: 1\r\n" + fields
                             + "Content-Length: " + body.length + "\r\n\r\n"
                             + new String(body, StandardCharsets.ISO_8859_1))
                     .answer();
-            return reply(answer);
+            return reply(response);
         }
     }
 
-    private static WebReply reply(WireMessage answer) {
-        byte[] body = answer.body().getBytes(StandardCharsets.ISO_8859_1);
-        boolean text = answer.field("Content-Type").orElseThrow().startsWith("application/grpc-web-text");
+    private static WebReply reply(WireMessage response) {
+        byte[] body = response.body().getBytes(StandardCharsets.ISO_8859_1);
+        boolean text = response.field("Content-Type").orElseThrow().startsWith("application/grpc-web-text");
         byte[] bytes = text ? Objects.requireNonNull(WebText.decode(body)) : body;
         GrpcFrames frames = new GrpcFrames(1_000_000);
         frames.add(bytes, 0, bytes.length);
@@ -88,15 +88,15 @@ final class GrpcWebTest {
         }
         assertThat(frames.flags()).isEqualTo(GrpcFrames.TRAILERS);
         assertThat(frames.isEmpty()).isTrue();
-        return new WebReply(answer, messages, new String(frames.message(), StandardCharsets.ISO_8859_1));
+        return new WebReply(response, messages, new String(frames.message(), StandardCharsets.ISO_8859_1));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {BINARY, TEXT, "application/grpc-web", "application/grpc-web-text"})
     void aCallIsAnsweredAsItCame(String type) {
         WebReply reply = call(gateway, "GetBook", "{\"name\":\"a\"}", type, "");
-        assertThat(reply.answer().status()).isEqualTo(200);
-        assertThat(reply.answer().field("Content-Type").orElseThrow())
+        assertThat(reply.response().status()).isEqualTo(200);
+        assertThat(reply.response().field("Content-Type").orElseThrow())
                 .isEqualTo(type.contains("+") ? type : type + "+proto");
         assertThat(reply.messages())
                 .usingElementComparator(java.util.Arrays::compare)
@@ -110,11 +110,11 @@ final class GrpcWebTest {
     }
 
     @Test
-    void theAnswerIsInTheFormThatIsAskedFor() {
+    void theResponseIsInTheFormThatIsAskedFor() {
         WebReply reply = call(gateway, "GetBook", "{\"name\":\"a\"}", BINARY, "Accept: application/grpc-web-text\r\n");
-        assertThat(reply.answer().field("Content-Type")).contains(TEXT);
+        assertThat(reply.response().field("Content-Type")).contains(TEXT);
         WebReply other = call(gateway, "GetBook", "{\"name\":\"a\"}", TEXT, "Accept: application/grpc-web+proto\r\n");
-        assertThat(other.answer().field("Content-Type")).contains(BINARY);
+        assertThat(other.response().field("Content-Type")).contains(BINARY);
     }
 
     @ParameterizedTest
@@ -129,7 +129,7 @@ final class GrpcWebTest {
     @Test
     void errorsComeWithTheirDetails() {
         WebReply reply = call(gateway, "GetBook", "{\"name\":\"lost\"}", BINARY, "");
-        assertThat(reply.answer().status()).isEqualTo(200);
+        assertThat(reply.response().status()).isEqualTo(200);
         assertThat(reply.messages()).isEmpty();
         assertThat(reply.trailers())
                 .contains("grpc-status: 5\r\n", "grpc-message: no book", "grpc-status-details-bin: ");
@@ -144,10 +144,10 @@ final class GrpcWebTest {
         try (TestGateway guarded = TestGateway.start(document("[web, keys]", backend.address()));
                 TestGateway deserted = TestGateway.start(document("[web]", "127.0.0.1:1"))) {
             WebReply refused = call(guarded, "GetBook", "{}", BINARY, "");
-            assertThat(refused.answer().status()).isEqualTo(200);
+            assertThat(refused.response().status()).isEqualTo(200);
             assertThat(refused.trailers()).startsWith("grpc-status: 16\r\ngrpc-message: ");
             WebReply lost = call(deserted, "GetBook", "{}", TEXT, "");
-            assertThat(lost.answer().field("Content-Type")).contains(TEXT);
+            assertThat(lost.response().field("Content-Type")).contains(TEXT);
             assertThat(lost.trailers()).startsWith("grpc-status: 14\r\n");
         }
     }
@@ -164,10 +164,10 @@ final class GrpcWebTest {
     @Test
     void aTextThatIsNoneIsRefused() {
         try (WireClient client = gateway.client()) {
-            WireMessage answer = client.send("POST /weir.test.Library/GetBook HTTP/1.1\r\nHost: a\r\nContent-Type: "
+            WireMessage response = client.send("POST /weir.test.Library/GetBook HTTP/1.1\r\nHost: a\r\nContent-Type: "
                             + TEXT + "\r\nContent-Length: 5\r\n\r\nA=A=A")
                     .answer();
-            assertThat(reply(answer).trailers()).startsWith("grpc-status: 3\r\n");
+            assertThat(reply(response).trailers()).startsWith("grpc-status: 3\r\n");
         }
     }
 
@@ -197,7 +197,7 @@ final class GrpcWebTest {
             assertThat(preflight.field("Access-Control-Allow-Origin")).contains("https://app.example.com");
         }
         WebReply reply = call(gateway, "GetBook", "{\"name\":\"a\"}", BINARY, "Origin: https://app.example.com\r\n");
-        assertThat(reply.answer().field("Access-Control-Allow-Origin")).contains("https://app.example.com");
+        assertThat(reply.response().field("Access-Control-Allow-Origin")).contains("https://app.example.com");
         assertThat(reply.trailers()).contains("grpc-status: 0\r\n");
     }
 
@@ -205,8 +205,8 @@ final class GrpcWebTest {
     void whatIsNoCallGoesOnAsItIs() {
         try (WireClient client = gateway.client()) {
             // The backend answers a GET in its own way, which is not in gRPC-Web.
-            WireMessage answer = client.get("/weir.test.Library/GetBook", "Content-Type: application/grpc-web\r\n");
-            assertThat(answer.field("Content-Type").orElse("")).doesNotStartWith("application/grpc-web");
+            WireMessage response = client.get("/weir.test.Library/GetBook", "Content-Type: application/grpc-web\r\n");
+            assertThat(response.field("Content-Type").orElse("")).doesNotStartWith("application/grpc-web");
         }
     }
 

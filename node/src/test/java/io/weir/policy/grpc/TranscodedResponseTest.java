@@ -51,14 +51,14 @@ final class TranscodedResponseTest {
 
     @Test
     void aMessageIsToldWhenItIsKnownToBeAll() {
-        TranscodedResponse answer = answer(UNARY);
-        answer.onHead(
+        TranscodedResponse response = answer(UNARY);
+        response.onHead(
                 Collected.head(
                         200, GRPC, "X-Shelf: 1", "grpc-encoding: identity", "content-encoding: gzip", "date: now"),
                 told);
-        answer.onData(frame("a"), told);
+        response.onData(frame("a"), told);
         assertThat(told.status()).isZero();
-        answer.onEnd(Collected.trailers("grpc-status: 0", "x-more: 1"), told);
+        response.onEnd(Collected.trailers("grpc-status: 0", "x-more: 1"), told);
         assertThat(told.status()).isEqualTo(200);
         assertThat(told.text()).isEqualTo("{\"title\":\"a\"}");
         assertThat(told.lines())
@@ -69,10 +69,10 @@ final class TranscodedResponseTest {
     @Test
     void aLargeMessageIsWrittenByWorkers() {
         String title = "x".repeat(90_000);
-        TranscodedResponse answer = answer(UNARY);
-        answer.onHead(Collected.head(200, GRPC), told);
-        answer.onData(frame(title), told);
-        answer.onEnd(Collected.trailers("grpc-status: 0"), told);
+        TranscodedResponse response = answer(UNARY);
+        response.onHead(Collected.head(200, GRPC), told);
+        response.onData(frame(title), told);
+        response.onEnd(Collected.trailers("grpc-status: 0"), told);
         assertThat(told.isOver()).isFalse();
         told.runLater();
         assertThat(told.text()).isEqualTo("{\"title\":\"" + title + "\"}");
@@ -82,28 +82,28 @@ final class TranscodedResponseTest {
     void aLargeMessageIsNotWrittenWhereWorkersHaveTooMuchToDo() {
         MethodBinding binding = ((Found<MethodBinding>) BINDINGS.find("GET", UNARY)).value();
         BoundedWork busy = new BoundedWork(Runnable::run, 1, 0);
-        TranscodedResponse answer = new TranscodedResponse(
+        TranscodedResponse response = new TranscodedResponse(
                 binding, new MessageWriter(Library.TYPES), 100_000, JsonStreamFormat.LINES, "request-1", busy);
-        answer.onHead(Collected.head(200, GRPC), told);
-        answer.onData(frame("x".repeat(90_000)), told);
-        answer.onEnd(Collected.trailers("grpc-status: 0"), told);
+        response.onHead(Collected.head(200, GRPC), told);
+        response.onData(frame("x".repeat(90_000)), told);
+        response.onEnd(Collected.trailers("grpc-status: 0"), told);
         assertThat(told.status()).isEqualTo(503);
         assertThat(told.text()).contains("urn:weir:problem:overloaded");
     }
 
     @Test
     void messagesOfAStreamAreToldOneByOne() {
-        TranscodedResponse answer = answer(STREAM);
-        answer.onHead(Collected.head(200, GRPC), told);
+        TranscodedResponse response = answer(STREAM);
+        response.onHead(Collected.head(200, GRPC), told);
         byte[] frame = frame("a");
         for (byte b : frame) {
-            answer.onData(new byte[] {b}, told);
+            response.onData(new byte[] {b}, told);
         }
         assertThat(told.text()).isEqualTo("{\"title\":\"a\"}\n");
         assertThat(told.isOver()).isFalse();
-        answer.onData(frame("b"), told);
+        response.onData(frame("b"), told);
         assertThat(told.text()).isEqualTo("{\"title\":\"a\"}\n{\"title\":\"b\"}\n");
-        answer.onEnd(Collected.trailers("grpc-status: 0"), told);
+        response.onEnd(Collected.trailers("grpc-status: 0"), told);
         assertThat(told.isOver()).isTrue();
     }
 
@@ -118,7 +118,7 @@ final class TranscodedResponseTest {
         200 | content-type: application/grpcx    | The response is not gRPC: HTTP status 200
         503 | content-type: application/grpc     | The response is not gRPC: HTTP status 503
         """)
-    void whatIsNotGrpcIsABadAnswer(int status, String line, String why) {
+    void whatIsNotGrpcIsABadResponse(int status, String line, String why) {
         answer(UNARY).onHead(line == null ? Collected.head(status) : Collected.head(status, line, "X-A: 1"), told);
         isBad(why);
         assertThat(told.lines()).doesNotContain("X-A");
@@ -145,21 +145,21 @@ final class TranscodedResponseTest {
         cut         | The response ends within a message
         none        | The response has no message
         """)
-    void aBadMessageIsABadAnswer(String kind, String why) {
-        TranscodedResponse answer = answer(UNARY);
-        answer.onHead(Collected.head(200, GRPC), told);
+    void aBadMessageIsABadResponse(String kind, String why) {
+        TranscodedResponse response = answer(UNARY);
+        response.onHead(Collected.head(200, GRPC), told);
         switch (kind) {
-            case "compressed" -> answer.onData(GrpcFrames.frame(GrpcFrames.COMPRESSED, new byte[3]), told);
-            case "flagged" -> answer.onData(GrpcFrames.frame(2, new byte[3]), told);
-            case "web" -> answer.onData(GrpcFrames.frame(GrpcFrames.TRAILERS, new byte[3]), told);
-            case "large" -> answer.onData(new byte[] {0, 0, 1, (byte) 0x86, (byte) 0xa1}, told);
-            case "twice" -> answer.onData(two(), told);
-            case "garbage" -> answer.onData(GrpcFrames.frame(0, new byte[] {(byte) 0xff, (byte) 0xff}), told);
-            case "cut" -> answer.onData(new byte[] {0, 0, 0, 0, 9, 1}, told);
-            default -> answer.onData(new byte[0], told);
+            case "compressed" -> response.onData(GrpcFrames.frame(GrpcFrames.COMPRESSED, new byte[3]), told);
+            case "flagged" -> response.onData(GrpcFrames.frame(2, new byte[3]), told);
+            case "web" -> response.onData(GrpcFrames.frame(GrpcFrames.TRAILERS, new byte[3]), told);
+            case "large" -> response.onData(new byte[] {0, 0, 1, (byte) 0x86, (byte) 0xa1}, told);
+            case "twice" -> response.onData(two(), told);
+            case "garbage" -> response.onData(GrpcFrames.frame(0, new byte[] {(byte) 0xff, (byte) 0xff}), told);
+            case "cut" -> response.onData(new byte[] {0, 0, 0, 0, 9, 1}, told);
+            default -> response.onData(new byte[0], told);
         }
         if (!told.isOver()) {
-            answer.onEnd(Collected.trailers("grpc-status: 0"), told);
+            response.onEnd(Collected.trailers("grpc-status: 0"), told);
         }
         isBad(why);
     }
@@ -174,10 +174,10 @@ final class TranscodedResponseTest {
 
     @Test
     void aStreamThatIsBadInItsMiddleIsCut() {
-        TranscodedResponse answer = answer(STREAM);
-        answer.onHead(Collected.head(200, GRPC), told);
-        answer.onData(frame("a"), told);
-        answer.onData(GrpcFrames.frame(2, new byte[3]), told);
+        TranscodedResponse response = answer(STREAM);
+        response.onHead(Collected.head(200, GRPC), told);
+        response.onData(frame("a"), told);
+        response.onData(GrpcFrames.frame(2, new byte[3]), told);
         assertThat(told.isCut()).isTrue();
         assertThat(told.text()).isEqualTo("{\"title\":\"a\"}\n");
     }
@@ -194,10 +194,10 @@ final class TranscodedResponseTest {
         x-a: 1          | 500
         """)
     void aCodeIsAStatusWhereverItStands(String line, int status) {
-        TranscodedResponse answer = answer(UNARY);
-        answer.onHead(Collected.head(200, GRPC, line, "grpc-message: no %C3%A4"), told);
+        TranscodedResponse response = answer(UNARY);
+        response.onHead(Collected.head(200, GRPC, line, "grpc-message: no %C3%A4"), told);
         if (!told.isOver()) {
-            answer.onEnd(Collected.trailers("x-b: 1"), told);
+            response.onEnd(Collected.trailers("x-b: 1"), told);
         }
         assertThat(told.status()).isEqualTo(status);
         assertThat(told.lines()).doesNotContain("grpc-");
@@ -214,8 +214,8 @@ final class TranscodedResponseTest {
                         .build()))
                 .build();
         String details = Base64.getEncoder().withoutPadding().encodeToString(status.toByteArray());
-        TranscodedResponse answer = answer(UNARY);
-        answer.onHead(Collected.head(200, GRPC, "grpc-status: 14", "grpc-status-details-bin: " + details), told);
+        TranscodedResponse response = answer(UNARY);
+        response.onHead(Collected.head(200, GRPC, "grpc-status: 14", "grpc-status-details-bin: " + details), told);
         assertThat(told.lines()).contains("Retry-After: 3\r\n");
         assertThat(told.text())
                 .contains(
@@ -239,17 +239,17 @@ final class TranscodedResponseTest {
         Random random = new Random(seed);
         for (int turn = 0; turn < 3_000; turn++) {
             Collected one = new Collected();
-            TranscodedResponse answer = answer(random.nextBoolean() ? UNARY : STREAM);
-            answer.onHead(Collected.head(200, GRPC), one);
+            TranscodedResponse response = answer(random.nextBoolean() ? UNARY : STREAM);
+            response.onHead(Collected.head(200, GRPC), one);
             for (int part = random.nextInt(4); part > 0 && !one.isOver(); part--) {
                 byte[] bytes = random.nextBoolean() ? frame("a") : new byte[random.nextInt(20)];
                 if (random.nextInt(3) == 0 && bytes.length > 0) {
                     bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
                 }
-                answer.onData(bytes, one);
+                response.onData(bytes, one);
             }
             if (!one.isOver()) {
-                answer.onEnd(Collected.trailers("grpc-status: " + random.nextInt(3)), one);
+                response.onEnd(Collected.trailers("grpc-status: " + random.nextInt(3)), one);
             }
             assertThat(one.isOver()).as("seed %d", seed).isTrue();
         }

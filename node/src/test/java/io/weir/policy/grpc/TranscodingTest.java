@@ -69,8 +69,8 @@ final class TranscodingTest {
         }
     }
 
-    private static String type(WireMessage answer) {
-        return answer.field("Content-Type").orElse("");
+    private static String type(WireMessage response) {
+        return response.field("Content-Type").orElse("");
     }
 
     @ParameterizedTest(name = "{0} {1}: {3}")
@@ -87,13 +87,13 @@ final class TranscodingTest {
         DELETE /v1/shelves/1/books/2                 |                | {}                              | nothing in it
         POST /v1/echo                                | {"uint64Field":"18446744073709551615","duration":"1.5s"} | {"uint64Field":"18446744073709551615","duration":"1.500s"} | well-known types
         """)
-    void aRequestBecomesACallAndItsAnswerJson(String start, String body, String json, String reason) {
-        WireMessage answer = ask(start, body == null ? "" : body, "");
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).as(reason).isEqualTo(json);
-        assertThat(type(answer)).isEqualTo("application/json");
-        assertThat(answer.field("Content-Length")).contains(String.valueOf(json.length()));
-        assertThat(answer.field("grpc-status")).isEmpty();
+    void aRequestBecomesACallAndItsResponseJson(String start, String body, String json, String reason) {
+        WireMessage response = ask(start, body == null ? "" : body, "");
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.body()).as(reason).isEqualTo(json);
+        assertThat(type(response)).isEqualTo("application/json");
+        assertThat(response.field("Content-Length")).contains(String.valueOf(json.length()));
+        assertThat(response.field("grpc-status")).isEmpty();
     }
 
     @Test
@@ -111,17 +111,17 @@ final class TranscodingTest {
 
     @Test
     void aRawBodyIsAnsweredAsWhatItIs() {
-        WireMessage answer = ask("GET /v1/shelves/1/books/2:cover", "", "");
-        assertThat(type(answer)).isEqualTo("image/svg+xml");
-        assertThat(answer.body()).isEqualTo("<svg/>");
+        WireMessage response = ask("GET /v1/shelves/1/books/2:cover", "", "");
+        assertThat(type(response)).isEqualTo("image/svg+xml");
+        assertThat(response.body()).isEqualTo("<svg/>");
     }
 
     @Test
     void anErrorIsAProblemWithItsCodeAndDetails() {
-        WireMessage answer = ask("GET /v1/books/lost", "", "X-Request-Id: my-request-1\r\n");
-        assertThat(answer.status()).isEqualTo(404);
-        assertThat(type(answer)).isEqualTo("application/problem+json");
-        assertThat(answer.body())
+        WireMessage response = ask("GET /v1/books/lost", "", "X-Request-Id: my-request-1\r\n");
+        assertThat(response.status()).isEqualTo(404);
+        assertThat(type(response)).isEqualTo("application/problem+json");
+        assertThat(response.body())
                 .contains("\"type\":\"urn:weir:problem:call-failed\"")
                 .contains("\"status\":404")
                 .contains("\"detail\":\"no book \\\"lost\\\"\"")
@@ -129,15 +129,15 @@ final class TranscodingTest {
                 .contains(
                         "{\"@type\":\"type.googleapis.com/google.rpc.ErrorInfo\",\"reason\":\"LOST\",\"domain\":\"weir.test\"}")
                 .contains("{\"@type\":\"type.googleapis.com/not.Known\",\"value\":\"Pw==\"}")
-                .contains("\"requestId\":\"" + answer.field("X-Request-Id").orElseThrow() + "\"");
+                .contains("\"requestId\":\"" + response.field("X-Request-Id").orElseThrow() + "\"");
     }
 
     @Test
     void aCallOfAnUnknownMethodIsNotImplemented() {
         // The backend has no such method.
-        WireMessage answer = ask("PATCH /v1/shelves/1/books/2", "{}", "");
-        assertThat(answer.status()).isEqualTo(501);
-        assertThat(answer.body()).contains("\"grpcStatus\":\"UNIMPLEMENTED\"");
+        WireMessage response = ask("PATCH /v1/shelves/1/books/2", "{}", "");
+        assertThat(response.status()).isEqualTo(501);
+        assertThat(response.body()).contains("\"grpcStatus\":\"UNIMPLEMENTED\"");
     }
 
     @ParameterizedTest(name = "{0} {1}: {2} {3}")
@@ -157,10 +157,10 @@ final class TranscodingTest {
         POST /v1/upload                | {}               | 501 | not-implemented        | Client-streaming
         """)
     void whatIsNoCallIsRefused(String start, String body, int status, String problem, String said) {
-        WireMessage answer = ask(start, body == null ? "" : body, "");
-        assertThat(answer.status()).as(answer.body()).isEqualTo(status);
-        assertThat(answer.problem()).isEqualTo(problem);
-        assertThat(answer.body()).contains(said);
+        WireMessage response = ask(start, body == null ? "" : body, "");
+        assertThat(response.status()).as(response.body()).isEqualTo(status);
+        assertThat(response.problem()).isEqualTo(problem);
+        assertThat(response.body()).contains(said);
     }
 
     @Test
@@ -169,9 +169,9 @@ final class TranscodingTest {
         String coded = "Content-Length: 2\r\nContent-Type: application/json\r\nContent-Encoding: gzip\r\n";
         for (String fields : List.of(text, coded)) {
             try (WireClient client = gateway.client()) {
-                WireMessage answer = client.send("POST /v1/echo HTTP/1.1\r\nHost: a\r\n" + fields + "\r\n{}")
+                WireMessage response = client.send("POST /v1/echo HTTP/1.1\r\nHost: a\r\n" + fields + "\r\n{}")
                         .answer();
-                assertThat(answer.status()).isEqualTo(415);
+                assertThat(response.status()).isEqualTo(415);
             }
         }
     }
@@ -193,17 +193,19 @@ final class TranscodingTest {
 
     @Test
     void aStreamIsLinesOfJson() {
-        WireMessage answer = ask("GET /v1/shelves/1/books:watch?page.page_size=3", "", "");
-        assertThat(type(answer)).isEqualTo("application/x-ndjson");
-        assertThat(answer.body()).isEqualTo("{\"title\":\"book 1\"}\n{\"title\":\"book 2\"}\n{\"title\":\"book 3\"}\n");
+        WireMessage response = ask("GET /v1/shelves/1/books:watch?page.page_size=3", "", "");
+        assertThat(type(response)).isEqualTo("application/x-ndjson");
+        assertThat(response.body())
+                .isEqualTo("{\"title\":\"book 1\"}\n{\"title\":\"book 2\"}\n{\"title\":\"book 3\"}\n");
         assertThat(ask("GET /v1/shelves/1/books:watch", "", "").body()).isEmpty();
     }
 
     @Test
     void aStreamIsEventsWhereTheyAreAskedFor() {
-        WireMessage answer = ask("GET /v1/shelves/1/books:watch?page.page_size=2", "", "Accept: text/event-stream\r\n");
-        assertThat(type(answer)).isEqualTo("text/event-stream");
-        assertThat(answer.body()).isEqualTo("data: {\"title\":\"book 1\"}\n\ndata: {\"title\":\"book 2\"}\n\n");
+        WireMessage response =
+                ask("GET /v1/shelves/1/books:watch?page.page_size=2", "", "Accept: text/event-stream\r\n");
+        assertThat(type(response)).isEqualTo("text/event-stream");
+        assertThat(response.body()).isEqualTo("data: {\"title\":\"book 1\"}\n\ndata: {\"title\":\"book 2\"}\n\n");
         assertThat(type(ask("GET /v1/shelves/1/books:watch", "", "Accept: text/event-stream;q=0, */*\r\n")))
                 .isEqualTo("application/x-ndjson");
     }
@@ -223,9 +225,9 @@ final class TranscodingTest {
 
     @Test
     void aStreamThatFailsAtOnceIsAProblem() {
-        WireMessage answer = ask("GET /v1/shelves/lost/books:watch", "", "");
-        assertThat(answer.status()).isEqualTo(409);
-        assertThat(type(answer)).isEqualTo("application/problem+json");
+        WireMessage response = ask("GET /v1/shelves/lost/books:watch", "", "");
+        assertThat(response.status()).isEqualTo(409);
+        assertThat(type(response)).isEqualTo("application/problem+json");
     }
 
     @Test
@@ -248,11 +250,11 @@ final class TranscodingTest {
             for (int i = 0; i < 200; i++) {
                 byte[] json = writer.json(messages.of(Library.type("Everything"), 4));
                 String sent = new String(json, StandardCharsets.ISO_8859_1);
-                WireMessage answer = client.send(
+                WireMessage response = client.send(
                                 "POST /v1/echo HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: "
                                         + json.length + "\r\n\r\n" + sent)
                         .answer();
-                assertThat(answer.body()).as("seed %d", seed).isEqualTo(sent);
+                assertThat(response.body()).as("seed %d", seed).isEqualTo(sent);
             }
         }
     }
@@ -273,12 +275,12 @@ final class TranscodingTest {
                     json[random.nextInt(json.length)] = (byte) random.nextInt(256);
                 }
                 String target = targets.split(" ")[random.nextInt(7)] + (random.nextBoolean() ? "" : "?color=" + i % 5);
-                WireMessage answer = client.send("POST " + target
+                WireMessage response = client.send("POST " + target
                                 + " HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: "
                                 + json.length + "\r\n\r\n" + new String(json, StandardCharsets.ISO_8859_1))
                         .answer();
-                assertThat(answer.status())
-                        .as("seed %d: %s", seed, answer.body())
+                assertThat(response.status())
+                        .as("seed %d: %s", seed, response.body())
                         .isIn(200, 400, 404, 405, 415, 501);
             }
             assertThat(client.get("/v1/books/a").status()).isEqualTo(200);
@@ -326,13 +328,13 @@ final class TranscodingTest {
                 TestGateway patient = TestGateway.start(document("", late.address()));
                 WireClient client = patient.client()) {
             String start = "GET /v1/books/a HTTP/1.1\r\nHost: a\r\ngrpc-timeout: ";
-            WireMessage answer = client.send(start + "80m\r\n\r\n").answer();
-            assertThat(answer.status()).isEqualTo(504);
-            assertThat(type(answer)).isEqualTo("application/problem+json");
+            WireMessage response = client.send(start + "80m\r\n\r\n").answer();
+            assertThat(response.status()).isEqualTo(504);
+            assertThat(type(response)).isEqualTo("application/problem+json");
             assertThat(silent.request().fields().get("grpc-timeout")).matches("[0-9]+[mun]");
             Await.until(() -> "the call is given up", () -> !silent.resets().isEmpty());
-            answer = client.send(start + "soon\r\n\r\n").answer();
-            assertThat(answer.status()).isEqualTo(400);
+            response = client.send(start + "soon\r\n\r\n").answer();
+            assertThat(response.status()).isEqualTo(400);
             assertThat(silent.requests()).hasSize(1);
         }
     }

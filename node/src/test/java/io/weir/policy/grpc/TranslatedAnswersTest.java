@@ -63,13 +63,13 @@ final class TranslatedAnswersTest {
         try (CallBackend backend = LibraryBackend.start();
                 TestGateway gateway = gateway("", backend.address());
                 FrameClient client = FrameClient.plain(gateway.address("public"))) {
-            FrameClient.Answer answer = client.answer(client.get("/v1/books/a"));
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.body()).isEqualTo("{\"title\":\"a 0\"}");
-            FrameClient.Answer lost = client.answer(client.get("/v1/books/lost"));
+            FrameClient.Response response = client.answer(client.get("/v1/books/a"));
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo("{\"title\":\"a 0\"}");
+            FrameClient.Response lost = client.answer(client.get("/v1/books/lost"));
             assertThat(lost.status()).isEqualTo(404);
             assertThat(lost.problem()).isEqualTo("call-failed");
-            FrameClient.Answer stream = client.answer(client.get(WATCH + "?page.page_size=2"));
+            FrameClient.Response stream = client.answer(client.get(WATCH + "?page.page_size=2"));
             assertThat(stream.body()).isEqualTo("{\"title\":\"book 1\"}\n{\"title\":\"book 2\"}\n");
             assertThat(stream.heads()).hasSize(1);
         }
@@ -78,7 +78,7 @@ final class TranslatedAnswersTest {
     /** A custom rule may be one for HEAD: a body in the answer would be taken for the next answer (RFC 9112 §6.3). */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"/v1/find/a", "/v1/find/lost"})
-    void anAnswerToHeadHasNoBody(String path) throws Exception {
+    void aResponseToHeadHasNoBody(String path) throws Exception {
         String descriptors = new String(Library.bytes(), StandardCharsets.ISO_8859_1).replace("FIND", "HEAD");
         Files.writeString(folder.resolve("head.pb"), descriptors, StandardCharsets.ISO_8859_1);
         try (CallBackend backend = LibraryBackend.start();
@@ -90,7 +90,7 @@ final class TranslatedAnswersTest {
                 assertThat(client.get("/v1/books/a").body()).isEqualTo("{\"title\":\"a 0\"}");
             }
             try (FrameClient frames = FrameClient.plain(gateway.address("public"))) {
-                FrameClient.Answer head = frames.answer(frames.request("HEAD", path, true));
+                FrameClient.Response head = frames.answer(frames.request("HEAD", path, true));
                 assertThat(head.isWhole()).isTrue();
                 assertThat(head.body()).isEmpty();
             }
@@ -126,9 +126,9 @@ final class TranslatedAnswersTest {
         try (CallBackend backend = LibraryBackend.start();
                 TestGateway gateway = gateway("", backend.address());
                 WireClient client = gateway.client()) {
-            String answer = client.send("GET " + WATCH + "?page.page_size=2 HTTP/1.0\r\n\r\n")
+            String response = client.send("GET " + WATCH + "?page.page_size=2 HTTP/1.0\r\n\r\n")
                     .toTheEnd();
-            assertThat(answer).endsWith("\r\n\r\n{\"title\":\"book 1\"}\n{\"title\":\"book 2\"}\n");
+            assertThat(response).endsWith("\r\n\r\n{\"title\":\"book 1\"}\n{\"title\":\"book 2\"}\n");
         }
     }
 
@@ -146,8 +146,8 @@ final class TranslatedAnswersTest {
             client.send("GET " + WATCH + " HTTP/1.1\r\nHost: a\r\n\r\n");
             Await.until(() -> "held back", held::get);
             assertThat(sent.get()).isLessThan(all / 2);
-            WireMessage answer = client.answer();
-            assertThat(answer.body().length()).isEqualTo(all * ("{\"title\":\"\"}\n".length() + title.length()));
+            WireMessage response = client.answer();
+            assertThat(response.body().length()).isEqualTo(all * ("{\"title\":\"\"}\n".length() + title.length()));
         }
     }
 
@@ -272,16 +272,16 @@ final class TranslatedAnswersTest {
                 TestGateway gateway = gateway("", backend.address());
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 3; i++) {
-                WireMessage answer = client.get("/v1/books/a");
-                assertThat(answer.status()).isEqualTo(502);
-                assertThat(answer.body()).contains("larger than policies[].transcode.max-message");
+                WireMessage response = client.get("/v1/books/a");
+                assertThat(response.status()).isEqualTo(502);
+                assertThat(response.body()).contains("larger than policies[].transcode.max-message");
             }
             Await.until(() -> "reset: " + frames.resets(), () -> frames.resets().size() == 3);
         }
     }
 
     @Test
-    void aLargeAnswerIsWrittenElsewhere() {
+    void aLargeResponseIsWrittenElsewhere() {
         String title = "x".repeat(500_000);
         try (CallBackend backend = CallBackend.serving("weir.test.Library")
                         .unary("GetBook", (request, to) -> {
@@ -338,10 +338,10 @@ final class TranslatedAnswersTest {
                 TestGateway gateway = gateway(", retry: { on: [grpc-unavailable] }", busy.address(), good.address());
                 WireClient client = gateway.client()) {
             for (int i = 0; i < 4; i++) {
-                WireMessage answer = client.send("POST /weir.test.Library/GetBook HTTP/1.1\r\nHost: a\r\n"
+                WireMessage response = client.send("POST /weir.test.Library/GetBook HTTP/1.1\r\nHost: a\r\n"
                                 + "Content-Type: application/grpc-web\r\nContent-Length: 5\r\n\r\n\0\0\0\0\0")
                         .answer();
-                assertThat(answer.body()).contains("grpc-status: 0\r\n");
+                assertThat(response.body()).contains("grpc-status: 0\r\n");
             }
             assertThat(calls.get()).isPositive();
         }
@@ -349,7 +349,7 @@ final class TranslatedAnswersTest {
 
     /** What {@code auto} may come to: an endpoint that agrees to HTTP/1.1 alone. */
     @Test
-    void aBackendOfHttp11MayAnswerInChunksWithTrailers() throws Exception {
+    void aBackendOfHttp11MayResponseInChunksWithTrailers() throws Exception {
         TestCa authority = TestCa.root("Backends");
         Files.writeString(folder.resolve("ca.pem"), authority.pem());
         String chunked = WireMessage.lines(
@@ -395,8 +395,8 @@ final class TranslatedAnswersTest {
                 WireClient client = gateway.client()) {
             String head = echo("Transfer-Encoding: chunked");
             String chunks = WireMessage.lines("5", "{\"int", "10", "32Field\": 12345}", "0") + "\r\n";
-            WireMessage answer = client.send(head + chunks).answer();
-            assertThat(answer.body()).isEqualTo("{\"int32Field\":12345}");
+            WireMessage response = client.send(head + chunks).answer();
+            assertThat(response.body()).isEqualTo("{\"int32Field\":12345}");
             assertThat(client.get("/v1/books/a").body()).isEqualTo("{\"title\":\"a 0\"}");
         }
     }

@@ -88,8 +88,8 @@ final class EditsOnTheWireTest {
 
     @Test
     void aRequestIsMergedThenPatched() {
-        WireMessage answer = post("/in/7%22%2C%22x", "application/json", "{\"a\":1.50,\"debug\":true,\"list\":[]}");
-        assertThat(answer.status()).isEqualTo(200);
+        WireMessage response = post("/in/7%22%2C%22x", "application/json", "{\"a\":1.50,\"debug\":true,\"list\":[]}");
+        assertThat(response.status()).isEqualTo(200);
         assertThat(backend.request().body())
                 .isEqualTo(
                         "{\"list\":[\"POST\"],\"meta\":{\"who\":\"acme\",\"id\":\"7\\\",\\\"x\"},\"braces\":\"{x}\",\"b\":1.50}");
@@ -114,8 +114,8 @@ final class EditsOnTheWireTest {
         /in/7     | application/x-www-form-urlencoded | {"a":1} | 400 malformed-body         | JSON by the type that is curl's default
         """)
     void whatCannotBeDoneIsRefused(String path, String type, String body, String problem, String reason) {
-        WireMessage answer = post(path, type, body);
-        assertThat(answer.status() + " " + answer.problem()).as(reason).isEqualTo(problem);
+        WireMessage response = post(path, type, body);
+        assertThat(response.status() + " " + response.problem()).as(reason).isEqualTo(problem);
         assertThat(backend.requests()).isEmpty();
     }
 

@@ -92,11 +92,11 @@ final class EveryFormatOnTheWireTest {
     @MethodSource("formats")
     void arrivesAsJsonAndComesBackAsItWas(String type, Codec codec, String json) throws Exception {
         String body = latin(codec.write(new JsonCodec(64).read(json.getBytes(StandardCharsets.UTF_8), "")));
-        WireMessage answer = post(type, type, "Content-Length: " + body.length() + "\r\n", body);
+        WireMessage response = post(type, type, "Content-Length: " + body.length() + "\r\n", body);
         assertThat(backend.requests().get(backend.requests().size() - 1).body()).isEqualTo(wire(json));
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).isEqualTo(body);
-        assertThat(answer.field("Content-Type").orElse("")).startsWith(type);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        assertThat(response.body()).isEqualTo(body);
+        assertThat(response.field("Content-Type").orElse("")).startsWith(type);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -115,17 +115,18 @@ final class EveryFormatOnTheWireTest {
                         .append("\r\n");
                 at = end;
             }
-            WireMessage answer = post(type, "application/json", "Transfer-Encoding: chunked\r\n", chunks + "0\r\n\r\n");
-            assertThat(answer.body()).as("seed %d", seed).isEqualTo(wire(json));
+            WireMessage response =
+                    post(type, "application/json", "Transfer-Encoding: chunked\r\n", chunks + "0\r\n\r\n");
+            assertThat(response.body()).as("seed %d", seed).isEqualTo(wire(json));
         }
     }
 
     @Test
     void csvArrivesAsObjects() {
         String csv = "id,name\r\n7,a\r\n8,\"b,c\"\r\n";
-        WireMessage answer =
+        WireMessage response =
                 post("text/csv; charset=utf-8", "application/json", "Content-Length: " + csv.length() + "\r\n", csv);
-        assertThat(answer.body()).isEqualTo(ROWS);
+        assertThat(response.body()).isEqualTo(ROWS);
     }
 
     @ParameterizedTest(name = "{0}: {4}")
@@ -144,19 +145,19 @@ final class EveryFormatOnTheWireTest {
         """)
     void whatIsHostileIsRefused(String type, String body, int status, String word, String reason) {
         int before = backend.requests().size();
-        WireMessage answer = post(type, "application/json", "Content-Length: " + body.length() + "\r\n", body);
-        assertThat(answer.status()).as(reason).isEqualTo(status);
-        assertThat(answer.body()).contains(word);
+        WireMessage response = post(type, "application/json", "Content-Length: " + body.length() + "\r\n", body);
+        assertThat(response.status()).as(reason).isEqualTo(status);
+        assertThat(response.body()).contains(word);
         assertThat(backend.requests()).hasSize(status == 200 ? before + 1 : before);
     }
 
     @Test
     void whatTheClientsFormatHasNoWordsForIsABadGateway() {
         String huge = "[1e900]";
-        WireMessage answer =
+        WireMessage response =
                 post("application/json", "application/msgpack", "Content-Length: " + huge.length() + "\r\n", huge);
-        assertThat(answer.status()).isEqualTo(502);
-        assertThat(answer.body())
+        assertThat(response.status()).isEqualTo(502);
+        assertThat(response.body())
                 .contains("urn:weir:problem:bad-answer", "cannot be represented exactly in MessagePack");
     }
 
@@ -229,14 +230,14 @@ final class EveryFormatOnTheWireTest {
                                 + line.length() + "\r\n\r\n" + line);
                 TestGateway streaming = lines(broken, "application/json", "application/x-ndjson");
                 WireClient client = streaming.client()) {
-            WireMessage answer = client.get("/");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.body()).contains(status == 200 ? "[]" : "urn:weir:problem:bad-answer");
+            WireMessage response = client.get("/");
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.body()).contains(status == 200 ? "[]" : "urn:weir:problem:bad-answer");
         }
     }
 
     @Test
-    void whatIsWrongLaterCutsTheAnswer() {
+    void whatIsWrongLaterCutsTheResponse() {
         String lines = "1\n".repeat(20_000) + "{\n";
         try (TestBackend broken = TestBackend.answering(
                         request -> "HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nContent-Length: "

@@ -92,7 +92,7 @@ final class FormatsOnTheWireTest {
 
     @Test
     void whatAClientSendsAsXmlArrivesAsJsonAndComesBackAsXml() {
-        WireMessage answer = post(
+        WireMessage response = post(
                 "/echo",
                 "application/xml",
                 "<order id=\"a\"><n>7</n><line>x</line><line>y</line></order>",
@@ -101,45 +101,45 @@ final class FormatsOnTheWireTest {
         assertThat(last().field("Content-Type")).contains("application/json");
         assertThat(last().field("Accept")).contains("application/json");
         assertThat(last().field("Content-MD5")).isEmpty();
-        assertThat(answer.body())
+        assertThat(response.body())
                 .isEqualTo("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
                         + "<order id=\"a\"><n>7</n><line>x</line><line>y</line></order>");
-        assertThat(answer.field("Content-Type")).contains("application/xml; charset=utf-8");
-        assertThat(answer.field("Vary")).contains("Accept");
+        assertThat(response.field("Content-Type")).contains("application/xml; charset=utf-8");
+        assertThat(response.field("Vary")).contains("Accept");
     }
 
     @Test
-    void anAnswerInXmlHasNoFieldsThatSpeakOfTheBytesOfTheJson() {
-        WireMessage answer = get("/", "Accept: application/xml\r\n");
-        assertThat(answer.body())
+    void aResponseInXmlHasNoFieldsThatSpeakOfTheBytesOfTheJson() {
+        WireMessage response = get("/", "Accept: application/xml\r\n");
+        assertThat(response.body())
                 .endsWith("<order xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\"><id>7</id><line>a</line>"
                         + "<line>b</line><paid>true</paid><note xsi:nil=\"true\"/></order>");
-        assertThat(answer.field("ETag"))
+        assertThat(response.field("ETag"))
                 .hasValueSatisfying(tag -> assertThat(tag).startsWith("W/\"v1~"));
-        assertThat(answer.field("X-Kept")).contains("z");
-        assertThat(answer.field("Content-Digest")).isEmpty();
-        assertThat(answer.field("Content-MD5")).isEmpty();
-        assertThat(answer.field("Accept-Ranges")).isEmpty();
-        assertThat(answer.field("Content-Length"))
-                .contains(String.valueOf(answer.body().length()));
+        assertThat(response.field("X-Kept")).contains("z");
+        assertThat(response.field("Content-Digest")).isEmpty();
+        assertThat(response.field("Content-MD5")).isEmpty();
+        assertThat(response.field("Accept-Ranges")).isEmpty();
+        assertThat(response.field("Content-Length"))
+                .contains(String.valueOf(response.body().length()));
     }
 
     @Test
-    void anAnswerThatIsCompressedAlthoughNobodyAskedForThatIsDecodedFirst() {
-        WireMessage answer = get("/gzip", "Accept: application/xml\r\nAccept-Encoding: gzip\r\n");
+    void aResponseThatIsCompressedAlthoughNobodyAskedForThatIsDecodedFirst() {
+        WireMessage response = get("/gzip", "Accept: application/xml\r\nAccept-Encoding: gzip\r\n");
         assertThat(last().field("Accept-Encoding")).contains("identity");
-        assertThat(answer.field("Content-Encoding")).isEmpty();
-        assertThat(answer.body()).endsWith("<a>7</a>");
+        assertThat(response.field("Content-Encoding")).isEmpty();
+        assertThat(response.body()).endsWith("<a>7</a>");
     }
 
     @Test
-    void anAnswerInTheBackendsFormatStaysAsItIs() {
-        WireMessage answer = get("/", "");
-        assertThat(answer.body()).startsWith("{\"order\":{");
-        assertThat(answer.field("ETag"))
+    void aResponseInTheBackendsFormatStaysAsItIs() {
+        WireMessage response = get("/", "");
+        assertThat(response.body()).startsWith("{\"order\":{");
+        assertThat(response.field("ETag"))
                 .hasValueSatisfying(tag -> assertThat(tag).startsWith("\"v1~"));
-        assertThat(answer.field("Content-MD5")).contains("y");
-        assertThat(answer.field("Vary")).contains("Accept");
+        assertThat(response.field("Content-MD5")).contains("y");
+        assertThat(response.field("Vary")).contains("Accept");
     }
 
     @ParameterizedTest(name = "{0}: {2}")
@@ -173,10 +173,10 @@ final class FormatsOnTheWireTest {
         """)
     void whatCannotBeAnsweredIsNotAsked(String accept, String reason) {
         int before = backend.requests().size();
-        WireMessage answer = get("/", "Accept: " + accept + "\r\n");
-        assertThat(answer.status()).as(reason).isEqualTo(406);
-        assertThat(answer.body()).contains("urn:weir:problem:not-acceptable", "application/json, application/xml");
-        assertThat(answer.field("Vary")).contains("Accept");
+        WireMessage response = get("/", "Accept: " + accept + "\r\n");
+        assertThat(response.status()).as(reason).isEqualTo(406);
+        assertThat(response.body()).contains("urn:weir:problem:not-acceptable", "application/json, application/xml");
+        assertThat(response.field("Vary")).contains("Accept");
         assertThat(backend.requests()).hasSize(before);
     }
 
@@ -193,11 +193,11 @@ final class FormatsOnTheWireTest {
         application/xml     | <!DOCTYPE a><a/>     | 400 | malformed-body         | a document type
         """)
     void whatCannotBeReadIsRefused(String type, String body, int status, String problem, String reason) {
-        WireMessage answer = post("/echo", type, body, "");
-        assertThat(answer.status()).as(reason).isEqualTo(status);
-        assertThat(answer.body()).contains("urn:weir:problem:" + problem);
+        WireMessage response = post("/echo", type, body, "");
+        assertThat(response.status()).as(reason).isEqualTo(status);
+        assertThat(response.body()).contains("urn:weir:problem:" + problem);
         if (status == 415) {
-            assertThat(answer.body()).doesNotContain("<a");
+            assertThat(response.body()).doesNotContain("<a");
         }
     }
 
@@ -211,9 +211,9 @@ final class FormatsOnTheWireTest {
     @Test
     void aLargeOneIsConvertedElsewhereBothWays() {
         String text = "x".repeat(50_000);
-        WireMessage answer = post("/echo", "application/xml", "<a>" + text + "</a>", "Accept: application/xml\r\n");
+        WireMessage response = post("/echo", "application/xml", "<a>" + text + "</a>", "Accept: application/xml\r\n");
         assertThat(last().body()).isEqualTo("{\"a\":\"" + text + "\"}");
-        assertThat(answer.body()).endsWith("<a>" + text + "</a>");
+        assertThat(response.body()).endsWith("<a>" + text + "</a>");
     }
 
     @ParameterizedTest(name = "{0}: {4}")
@@ -228,21 +228,21 @@ final class FormatsOnTheWireTest {
         /coded   | 502 | application/problem+json       | urn:weir:problem:bad-answer         | no gzip although it says so
         """)
     void answersOtherThanExpected(String target, int status, String type, String body, String reason) {
-        WireMessage answer = get(target, "Accept: application/xml\r\n");
-        assertThat(answer.status()).as(reason).isEqualTo(status);
-        assertThat(answer.field("Content-Type")).contains(type);
-        assertThat(answer.body()).contains(body);
+        WireMessage response = get(target, "Accept: application/xml\r\n");
+        assertThat(response.status()).as(reason).isEqualTo(status);
+        assertThat(response.field("Content-Type")).contains(type);
+        assertThat(response.body()).contains(body);
     }
 
     @Test
     void aClientAsksWhetherItsXmlIsStillGoodAndRangesAreNotAskedFor() {
         String own = get("/same", "Accept: application/xml\r\n").field("ETag").orElseThrow();
-        WireMessage answer =
+        WireMessage response =
                 get("/same", "Accept: application/xml\r\nIf-None-Match: " + own + "\r\nRange: bytes=0-1\r\n");
-        assertThat(answer.status()).isEqualTo(304);
-        assertThat(answer.field("ETag"))
+        assertThat(response.status()).isEqualTo(304);
+        assertThat(response.field("ETag"))
                 .hasValueSatisfying(tag -> assertThat(tag).startsWith("W/\"v1~"));
-        assertThat(answer.field("Vary")).contains("Accept");
+        assertThat(response.field("Vary")).contains("Accept");
         assertThat(last().field("If-None-Match")).contains("W/\"v1\"");
         assertThat(last().field("Range")).isEmpty();
     }

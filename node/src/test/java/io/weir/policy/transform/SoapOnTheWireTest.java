@@ -52,10 +52,10 @@ final class SoapOnTheWireTest {
                 + "<p:line>a</p:line><p:line>b</p:line></p:GetPriceResponse>";
         try (TestBackend backend = TestBackend.answering(request -> answer(200, "text/xml", envelope(NS_1_1, price)));
                 TestGateway gateway = gateway(backend, ", action: \"urn:shop:GetPrice\", header: { Tenant: t1 }", "")) {
-            WireMessage answer = post(gateway, "application/json", "{\"item\":\"a&b\",\"count\":2}", "");
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.field("Content-Type")).contains("application/json");
-            assertThat(answer.body())
+            WireMessage response = post(gateway, "application/json", "{\"item\":\"a&b\",\"count\":2}", "");
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.field("Content-Type")).contains("application/json");
+            assertThat(response.body())
                     .isEqualTo("{\"price\":{\"@currency\":\"EUR\",\"#text\":9.50},\"line\":[\"a\",\"b\"]}");
             WireMessage asked = backend.request();
             assertThat(asked.field("SOAPAction")).contains("\"urn:shop:GetPrice\"");
@@ -77,8 +77,8 @@ final class SoapOnTheWireTest {
                         backend,
                         ", version: \"1.2\", action: \"urn:shop:GetPrice\", answer: Price, qualified: false",
                         "")) {
-            WireMessage answer = post(gateway, "application/json", "{\"item\":\"a\"}", "");
-            assertThat(answer.body()).isEqualTo("{}");
+            WireMessage response = post(gateway, "application/json", "{\"item\":\"a\"}", "");
+            assertThat(response.body()).isEqualTo("{}");
             WireMessage asked = backend.request();
             assertThat(asked.field("SOAPAction")).isEmpty();
             assertThat(asked.field("Content-Type"))
@@ -104,10 +104,10 @@ final class SoapOnTheWireTest {
         try (TestBackend backend =
                         TestBackend.answering(request -> answer(500, type, envelope(first ? NS_1_1 : NS_1_2, fault)));
                 TestGateway gateway = gateway(backend, ", version: \"" + version + '"', "")) {
-            WireMessage answer = post(gateway, "application/json", "{}", "");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.field("Content-Type")).contains("application/problem+json");
-            assertThat(answer.body())
+            WireMessage response = post(gateway, "application/json", "{}", "");
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.field("Content-Type")).contains("application/problem+json");
+            assertThat(response.body())
                     .contains("urn:weir:problem:soap-fault", "\"detail\":\"No such item\"", "\"fault\":" + json);
         }
     }
@@ -123,12 +123,12 @@ final class SoapOnTheWireTest {
         <e:Envelope xmlns:e="http://schemas.xmlsoap.org/soap/envelope/"><e:Body><b/></e:Body></e:Envelope> | text/xml | 502 | another answer
         <!DOCTYPE a><a/>                                                       | text/xml | 502 | a document type
         """)
-    void anAnswerThatIsNotTheOperationsIsABadGateway(String body, String type, int status, String reason) {
+    void aResponseThatIsNotTheOperationsIsABadGateway(String body, String type, int status, String reason) {
         try (TestBackend backend = TestBackend.answering(request -> answer(200, type, body));
                 TestGateway gateway = gateway(backend, "", "")) {
-            WireMessage answer = post(gateway, "application/json", "{}", "");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.body()).contains("urn:weir:problem:bad-answer");
+            WireMessage response = post(gateway, "application/json", "{}", "");
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.body()).contains("urn:weir:problem:bad-answer");
         }
     }
 
@@ -156,9 +156,9 @@ final class SoapOnTheWireTest {
             assertThat(post(gateway, "application/json", "[1]", "").status()).isEqualTo(422);
             assertThat(post(gateway, "application/json", "{", "").status()).isEqualTo(400);
             try (WireClient client = gateway.client()) {
-                WireMessage answer = client.get("/prices");
-                assertThat(answer.status()).isEqualTo(405);
-                assertThat(answer.field("Allow")).contains("POST");
+                WireMessage response = client.get("/prices");
+                assertThat(response.status()).isEqualTo(405);
+                assertThat(response.field("Allow")).contains("POST");
             }
             assertThat(backend.requests()).isEmpty();
         }
@@ -172,10 +172,10 @@ final class SoapOnTheWireTest {
                         request -> answer(200, "application/json", "{\"price\":9.5,\"to\":null}"));
                 TestGateway gateway = gateway(backend, ", side: client, version: \"" + version + '"', "")) {
             String call = envelope(namespace, "<s:GetPrice xmlns:s=\"urn:shop\"><s:item>a</s:item></s:GetPrice>");
-            WireMessage answer = post(gateway, type, call, "SOAPAction: \"x\"\r\n");
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.field("Content-Type").orElse("")).startsWith(type);
-            assertThat(answer.body())
+            WireMessage response = post(gateway, type, call, "SOAPAction: \"x\"\r\n");
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.field("Content-Type").orElse("")).startsWith(type);
+            assertThat(response.body())
                     .contains(
                             "<soap:Body><GetPriceResponse xmlns=\"urn:shop\"><price>9.5</price><to xsi:nil=\"true\"/>"
                                     + "</GetPriceResponse></soap:Body>",
@@ -200,9 +200,9 @@ final class SoapOnTheWireTest {
                         answer(status, "application/problem+json", "{\"title\":\"No\",\"detail\":\"at all\"}"));
                 TestGateway gateway = gateway(backend, ", side: client, version: \"" + version + '"', "")) {
             String call = envelope(first ? NS_1_1 : NS_1_2, "<GetPrice xmlns=\"urn:shop\"/>");
-            WireMessage answer = post(gateway, first ? "text/xml" : "application/soap+xml", call, "");
-            assertThat(answer.status()).isEqualTo(told);
-            assertThat(answer.body())
+            WireMessage response = post(gateway, first ? "text/xml" : "application/soap+xml", call, "");
+            assertThat(response.status()).isEqualTo(told);
+            assertThat(response.body())
                     .contains(code, "No: at all", "<problem xmlns=\"urn:ietf:rfc:7807\"><title>No</title>");
         }
     }
@@ -223,21 +223,21 @@ final class SoapOnTheWireTest {
         try (TestBackend backend = TestBackend.saying("never");
                 TestGateway gateway = gateway(backend, ", side: client", "")) {
             String call = "<e:Envelope xmlns:e=\"" + NS_1_1 + "\">" + inside + "</e:Envelope>";
-            WireMessage answer = post(gateway, "text/xml", call, "");
-            assertThat(answer.status()).as(reason).isEqualTo(500);
-            assertThat(answer.field("Content-Type")).contains("text/xml; charset=utf-8");
-            assertThat(answer.body()).contains("<faultcode>" + code + "</faultcode>");
+            WireMessage response = post(gateway, "text/xml", call, "");
+            assertThat(response.status()).as(reason).isEqualTo(500);
+            assertThat(response.field("Content-Type")).contains("text/xml; charset=utf-8");
+            assertThat(response.body()).contains("<faultcode>" + code + "</faultcode>");
             assertThat(backend.requests()).isEmpty();
         }
     }
 
     @Test
-    void anAnswerWithoutABodyIsAnEmptyMessage() {
+    void aResponseWithoutABodyIsAnEmptyMessage() {
         try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 204 No Content\r\n\r\n");
                 TestGateway gateway = gateway(backend, ", side: client", "")) {
-            WireMessage answer = post(gateway, "text/xml", envelope(NS_1_1, "<GetPrice xmlns=\"urn:shop\"/>"), "");
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.body()).contains("<GetPriceResponse xmlns=\"urn:shop\"/>");
+            WireMessage response = post(gateway, "text/xml", envelope(NS_1_1, "<GetPrice xmlns=\"urn:shop\"/>"), "");
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.body()).contains("<GetPriceResponse xmlns=\"urn:shop\"/>");
         }
     }
 }

@@ -173,16 +173,16 @@ final class OpenApiPolicyTest {
             GET    | /v1/orders                    | Cookie: sid=abcd; sid=x | 400 | cookie:sid      | appears twice, and the backend may take the other one
             """)
     void pathsAndParameters(String method, String target, String fields, int status, String what, String reason) {
-        WireMessage answer = ask(method, target, fields, "");
-        assertThat(answer.status()).as(reason).isEqualTo(status);
+        WireMessage response = ask(method, target, fields, "");
+        assertThat(response.status()).as(reason).isEqualTo(status);
         if (status == 400) {
-            assertThat(answer.problem()).as(reason).isEqualTo("invalid-parameters");
-            assertThat(answer.body()).as(reason).contains("\"parameter\":\"" + what + "\"");
+            assertThat(response.problem()).as(reason).isEqualTo("invalid-parameters");
+            assertThat(response.body()).as(reason).contains("\"parameter\":\"" + what + "\"");
         } else {
-            assertThat(answer.problem()).as(reason).isEqualTo(what);
+            assertThat(response.problem()).as(reason).isEqualTo(what);
         }
         if (status == 405) {
-            assertThat(answer.field("allow"))
+            assertThat(response.field("allow"))
                     .hasValueSatisfying(allow -> assertThat(allow).contains("GET", "HEAD"));
         }
     }
@@ -207,9 +207,9 @@ final class OpenApiPolicyTest {
             X-A: b                                     | {"id":1}                     | 415 | unsupported-media-type | it does not say what it is
             """)
     void bodies(String fields, String body, int status, String problem, String reason) {
-        WireMessage answer = ask("POST", "/v1/orders", fields, body);
-        assertThat(answer.status()).as(reason).isEqualTo(status);
-        assertThat(answer.problem()).as(reason).isEqualTo(problem);
+        WireMessage response = ask("POST", "/v1/orders", fields, body);
+        assertThat(response.status()).as(reason).isEqualTo(status);
+        assertThat(response.problem()).as(reason).isEqualTo(problem);
     }
 
     @ParameterizedTest(name = "{0}: {1} {2}, {3}")
@@ -234,9 +234,9 @@ final class OpenApiPolicyTest {
             """)
     void forms(String body, int status, String contains, String reason) {
         String type = "Content-Type: application/x-www-form-urlencoded; charset=UTF-8";
-        WireMessage answer = ask("POST", "/v1/form", type, body);
-        assertThat(answer.status()).as(reason).isEqualTo(status);
-        assertThat(answer.body()).as(reason).contains(contains).doesNotContain("hunter2");
+        WireMessage response = ask("POST", "/v1/form", type, body);
+        assertThat(response.status()).as(reason).isEqualTo(status);
+        assertThat(response.body()).as(reason).contains(contains).doesNotContain("hunter2");
     }
 
     @Test
@@ -248,8 +248,8 @@ final class OpenApiPolicyTest {
 
     @Test
     void whatWasSentIsNotRepeated() {
-        WireMessage answer = ask("GET", "/v1/orders?limit=hunter2&any=hunter2", "Cookie: sid=abc", "");
-        assertThat(answer.body())
+        WireMessage response = ask("GET", "/v1/orders?limit=hunter2&any=hunter2", "Cookie: sid=abc", "");
+        assertThat(response.body())
                 .contains("query:limit", "query:any", "cookie:sid")
                 .doesNotContain("hunter2", "abc\"");
     }
@@ -268,8 +268,8 @@ final class OpenApiPolicyTest {
                 target.append(parts[random.nextInt(parts.length)]);
             }
             try (WireClient wire = gateway.client()) {
-                WireMessage answer = wire.get(target.toString());
-                assertThat(answer.status()).as("seed %d: %s", seed, target).isIn(200, 400, 404, 405);
+                WireMessage response = wire.get(target.toString());
+                assertThat(response.status()).as("seed %d: %s", seed, target).isIn(200, 400, 404, 405);
             }
         }
     }

@@ -76,23 +76,23 @@ final class ValidatePolicyTest {
     void whatPasses(String fields, String body, int status, String problem, String reason) {
         try (TestGateway gateway = TestGateway.single(document(ORDER));
                 WireClient wire = gateway.client()) {
-            WireMessage answer =
+            WireMessage response =
                     wire.send(post(fields.replace("~", "\r\n") + "\r\n", body)).answer();
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.problem()).as(reason).isEqualTo(problem);
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.problem()).as(reason).isEqualTo(problem);
         }
     }
 
     @Test
-    void theAnswerSaysWhereAndWhatIsExpectedAndNotWhatWasThere() {
+    void theResponseSaysWhereAndWhatIsExpectedAndNotWhatWasThere() {
         try (TestGateway gateway = TestGateway.single(document(ORDER));
                 WireClient wire = gateway.client()) {
-            WireMessage answer = wire.send(post("Content-Type: application/json\r\n", "{\"id\":\"hunter2\"}"))
+            WireMessage response = wire.send(post("Content-Type: application/json\r\n", "{\"id\":\"hunter2\"}"))
                     .answer();
-            assertThat(answer.body())
+            assertThat(response.body())
                     .contains("\"errors\":[{\"pointer\":\"/id\",\"detail\":\"violates type \\\"integer\\\"\"}]")
                     .doesNotContain("hunter2");
-            assertThat(answer.field("content-type")).hasValue("application/problem+json");
+            assertThat(response.field("content-type")).hasValue("application/problem+json");
         }
     }
 
@@ -110,8 +110,8 @@ final class ValidatePolicyTest {
     void aBodyThatIsTooLongIsRefusedBeforeItIsRead() {
         try (TestGateway gateway = TestGateway.single(document(ORDER));
                 WireClient wire = gateway.client()) {
-            WireMessage answer = wire.send(head("Content-Length: 204801")).answer();
-            assertThat(answer.status()).isEqualTo(413);
+            WireMessage response = wire.send(head("Content-Length: 204801")).answer();
+            assertThat(response.status()).isEqualTo(413);
         }
     }
 

@@ -3,16 +3,16 @@ package io.weir.policy.api;
 import io.weir.protocol.http.ParsedResponse;
 
 /** Transforms the upstream response of one attempt; see {@link FilterContext#translateAnswer}. */
-public interface AnswerTranslation extends BodyTranslation<AnswerTranslation.Answer> {
+public interface AnswerTranslation extends BodyTranslation<AnswerTranslation.Response> {
     /**
      * Receives the head. Responses to HEAD, 204 and 304 then end without data, and any body output is dropped.
      *
      * @param head valid only during the call
      */
-    void onHead(ParsedResponse head, Answer to);
+    void onHead(ParsedResponse head, Response to);
 
     /** The translated response, starting with its head. */
-    interface Answer extends Body {
+    interface Response extends Body {
         /**
          * Call once, before anything else.
          *

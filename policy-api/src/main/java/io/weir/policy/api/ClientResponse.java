@@ -2,7 +2,7 @@ package io.weir.policy.api;
 
 import java.util.function.Supplier;
 
-/** The response that the client will get. After {@code send} or {@code serve} a filter returns {@link Filter.Outcome#ANSWERED}. */
+/** The response that the client will get. After {@code send} or {@code serve} a filter returns {@link Filter.Outcome#RESPONDED}. */
 public interface ClientResponse {
     /** Adds a header to the response, whether it comes from a backend or from the gateway. */
     void addHeader(String name, String value);

@@ -8,7 +8,7 @@ public interface Filter {
         /** Continue with the next filter. */
         CONTINUE,
         /** The filter has responded with {@link FilterContext#deny} or {@link FilterContext#answer}. */
-        ANSWERED,
+        RESPONDED,
         /** AWAIT: the filter calls {@link FilterContext#resume} later, on the exchange's loop. */
         WAIT
     }

@@ -61,7 +61,7 @@ public interface FilterContext {
 
     Background background();
 
-    /** Rejects the request with a problem response. The filter then returns {@link Filter.Outcome#ANSWERED}. */
+    /** Rejects the request with a problem response. The filter then returns {@link Filter.Outcome#RESPONDED}. */
     void deny(Problem problem);
 
     /** The event loop of the request. Work that was done elsewhere returns here before it calls {@link #resume}. */

@@ -118,21 +118,21 @@ public final class WebSocketHandshake {
     }
 
     /** Whether the backend's 101 matches this request and has no body (RFC 6455 §4.1). */
-    public static boolean isAccepted(ParsedRequest request, ParsedResponse answer) {
-        HeaderTable fields = answer.headers();
+    public static boolean isAccepted(ParsedRequest request, ParsedResponse response) {
+        HeaderTable fields = response.headers();
         int key = only(request.buffer(), request.headers(), KEY);
-        int accept = only(answer.buffer(), fields, ACCEPT);
+        int accept = only(response.buffer(), fields, ACCEPT);
         if (key < 0
                 || accept < 0
                 || !fields.requestsUpgrade()
                 || fields.chunked()
                 || fields.contentLength() > 0
-                || !namesWebSocket(answer.buffer(), fields)) {
+                || !namesWebSocket(response.buffer(), fields)) {
             return false;
         }
         byte[] expected = accept(request);
         return java.util.Arrays.equals(
-                expected, 0, expected.length, answer.buffer(), fields.valueStart(accept), fields.valueEnd(accept));
+                expected, 0, expected.length, response.buffer(), fields.valueStart(accept), fields.valueEnd(accept));
     }
 
     /** The expected {@code Sec-WebSocket-Accept} for a valid request. */

@@ -65,7 +65,7 @@ final class GrpcCodeTest {
         504, UNAVAILABLE,       DEADLINE_EXCEEDED
         302, UNKNOWN,           UNKNOWN
         """)
-    void anAnswerThatIsNoCallsBecomesACode(int status, GrpcCode foreign, GrpcCode own) {
+    void aResponseThatIsNoCallsBecomesACode(int status, GrpcCode foreign, GrpcCode own) {
         assertThat(GrpcCode.ofHttp(status)).isEqualTo(foreign);
         assertThat(GrpcCode.ofGatewayStatus(status)).isEqualTo(own);
     }

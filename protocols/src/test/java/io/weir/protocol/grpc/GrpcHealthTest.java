@@ -30,7 +30,7 @@ final class GrpcHealthTest {
         0affffffffffffffff7f, false, one of a length that cannot be
         0b0801,               false, a group
         """)
-    void anAnswerIsRead(String hex, boolean serving, String reason) {
+    void aResponseIsRead(String hex, boolean serving, String reason) {
         byte[] message = HexFormat.of().parseHex(hex.replace(" ", ""));
         assertThat(GrpcHealth.isServing(message)).as(reason).isEqualTo(serving);
     }

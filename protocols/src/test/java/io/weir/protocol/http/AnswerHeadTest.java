@@ -21,8 +21,8 @@ final class AnswerHeadTest {
 
     @ParameterizedTest(name = "{1}: {0}")
     @MethodSource
-    void anAnswerThatCouldBeReadInTwoWaysIsRefused(String answer, String reason) {
-        assertThat(parse(answer)).as(reason).isEqualTo(ParsedResponse.BAD);
+    void anAnswerThatCouldBeReadInTwoWaysIsRefused(String response, String reason) {
+        assertThat(parse(response)).as(reason).isEqualTo(ParsedResponse.BAD);
         assertThat(head.fault()).isNotNull();
     }
 
@@ -58,7 +58,7 @@ final class AnswerHeadTest {
     }
 
     @Test
-    void aGoodAnswerIsReadToItsEnd() {
+    void aGoodResponseIsReadToItsEnd() {
         String text = "HTTP/1.1 404 Not here\r\nA: b\r\nConnection: close\r\nContent-Length: 12\r\n\r\n";
         assertThat(parse(text + "body")).isEqualTo(text.length());
         assertThat(head.status()).isEqualTo(404);
@@ -82,7 +82,7 @@ final class AnswerHeadTest {
     }
 
     @Test
-    void anAnswerOfHttp10KeepsItsConnectionOnlyIfItSaysSo() {
+    void aResponseOfHttp10KeepsItsConnectionOnlyIfItSaysSo() {
         assertThat(parse("HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n")).isPositive();
         assertThat(head.keepsConnection()).isFalse();
         assertThat(parse("HTTP/1.0 200 OK\r\nContent-Length: 0\r\nConnection: keep-alive\r\n\r\n"))

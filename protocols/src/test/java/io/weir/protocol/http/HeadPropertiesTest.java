@@ -98,16 +98,16 @@ final class HeadPropertiesTest {
     }
 
     @Test
-    void noAnswerMakesItsReaderThrow() {
-        ParsedResponse answer = new ParsedResponse();
+    void noResponseMakesItsReaderThrow() {
+        ParsedResponse response = new ParsedResponse();
         forSeeds(30_000, HeadPropertiesTest::heads, text -> {
             String request = text.replace(" HTTP/1.1\r\n", "\r\n");
             byte[] bytes = ("HTTP/1.1 200 " + request).getBytes(StandardCharsets.ISO_8859_1);
-            int end = answer.parse(bytes, bytes.length);
+            int end = response.parse(bytes, bytes.length);
             assertThat(end).isBetween(ParsedResponse.BAD, bytes.length);
             if (end > 0) {
-                within(answer.reasonStart(), answer.reasonEnd(), end);
-                assertThat(answer.headers().end()).isBetween(0, end);
+                within(response.reasonStart(), response.reasonEnd(), end);
+                assertThat(response.headers().end()).isBetween(0, end);
             }
         });
     }

@@ -34,10 +34,10 @@ final class WebSocketHandshakeTest {
     }
 
     private static ParsedResponse answer(String fields) {
-        ParsedResponse answer = new ParsedResponse();
+        ParsedResponse response = new ParsedResponse();
         byte[] bytes = ("HTTP/1.1 101 Switching Protocols\r\n" + fields + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
-        assertThat(answer.parse(bytes, bytes.length)).isEqualTo(bytes.length);
-        return answer;
+        assertThat(response.parse(bytes, bytes.length)).isEqualTo(bytes.length);
+        return response;
     }
 
     @Test

@@ -40,16 +40,16 @@ final class BoundedHttpClient extends HttpClient {
     @Override
     public <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler)
             throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<T>> answer =
+        CompletableFuture<HttpResponse<T>> reply =
                 client.sendAsync(request, info -> new WholeBody<>(handler.apply(info)));
         try {
-            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return reply.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new IOException("no response from " + request.uri() + " within " + timeout.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException known ? known : new IOException(e.getCause());
         } finally {
-            answer.cancel(true);
+            reply.cancel(true);
         }
     }
 

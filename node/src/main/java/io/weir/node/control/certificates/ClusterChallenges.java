@@ -106,9 +106,9 @@ public final class ClusterChallenges implements AcmeChallenges {
         return found == null || clock.instant().isAfter(found.until()) ? null : found;
     }
 
-    private CompletionStage<WriteQuorum> put(String key, byte[] answer) {
+    private CompletionStage<WriteQuorum> put(String key, byte[] reply) {
         String until = Long.toString(clock.instant().plus(MAX_DURATION).toEpochMilli());
-        String sealed = Base64.getEncoder().encodeToString(sealing.seal(PURPOSE, key, answer));
+        String sealed = Base64.getEncoder().encodeToString(sealing.seal(PURPOSE, key, reply));
         return update(map -> map.put(self, key, until + ":" + sealed)).thenCompose(this::afterNotification);
     }
 
@@ -140,9 +140,9 @@ public final class ClusterChallenges implements AcmeChallenges {
     private void use(Map<String, String> entries) {
         Map<String, Open> next = new HashMap<>();
         entries.forEach((key, text) -> {
-            byte[] answer =
+            byte[] reply =
                     sealing.open(PURPOSE, key, Base64.getDecoder().decode(text.substring(text.indexOf(':') + 1)));
-            Open found = answer == null ? null : read(key, Instant.ofEpochMilli(until(text)), answer);
+            Open found = reply == null ? null : read(key, Instant.ofEpochMilli(until(text)), reply);
             if (found == null) {
                 LOG.error(
                         "an ACME challenge cannot be decrypted on this node; is weir.cluster.secret-file the same on all?");
@@ -153,12 +153,12 @@ public final class ClusterChallenges implements AcmeChallenges {
         open = Map.copyOf(next);
     }
 
-    private static @Nullable Open read(String key, Instant until, byte[] answer) {
+    private static @Nullable Open read(String key, Instant until, byte[] reply) {
         if (key.startsWith(HTTP)) {
-            return new Open(until, new String(answer, StandardCharsets.UTF_8), null);
+            return new Open(until, new String(reply, StandardCharsets.UTF_8), null);
         }
         try {
-            StoredCertificate stored = StoredCertificate.parse(answer);
+            StoredCertificate stored = StoredCertificate.parse(reply);
             PemText secret = PemText.read(stored.texts().key().text(), "the challenge's key");
             PemText chain = PemText.read(stored.texts().chain().text(), "the challenge's certificate");
             if (secret.key() != null && !chain.certificates().isEmpty()) {

@@ -176,14 +176,14 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
     @Override
     public CompletionStage<LimitView> limit(Policy.RateLimit policy, byte[] key, String keyText) {
         LimitSpec limit = LimitSpec.of(policy);
-        CompletionStage<LimitMessage.Bucket> answer = AskPattern.ask(
+        CompletionStage<LimitMessage.Bucket> reply = AskPattern.ask(
                 region,
                 (ActorRef<LimitMessage.Bucket> replyTo) -> new LimitEnvelope(
                         BucketKey.of(limit, key).partition(),
                         new LimitMessage.Inspect(LimitWire.terms(limit), key, replyTo)),
                 OWNER_TIMEOUT,
                 system.scheduler());
-        return answer.handle((bucket, failure) ->
+        return reply.handle((bucket, failure) ->
                 view(limit, keyText, failure == null ? bucket : new LimitMessage.Bucket(0, 0, "", List.of())));
     }
 
@@ -260,7 +260,7 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
         }
 
         @Override
-        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
+        public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus reply) {
             LimitCell cell = table.find(key, start, end);
             if (cell == null) {
                 return Admission.WAIT;
@@ -268,13 +268,13 @@ public final class ClusterLimits implements Limiters, LimitQuery, LimitCounters 
             // Read the clock afresh: a paused process must find its leases expired.
             long admission = cell.admit(System.nanoTime());
             if (admission >= 0) {
-                answer.set(admission, fillNanos(table.limit(), admission));
+                reply.set(admission, fillNanos(table.limit(), admission));
                 return Admission.ADMITTED;
             }
             if (admission == LimitCell.WAIT) {
                 return Admission.WAIT;
             }
-            answer.set(0, LimitCell.resetNanos(admission));
+            reply.set(0, LimitCell.resetNanos(admission));
             return Admission.DENIED;
         }
 

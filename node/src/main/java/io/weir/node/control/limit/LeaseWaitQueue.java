@@ -102,20 +102,20 @@ final class LeaseWaitQueue {
     }
 
     private void tell(Waiting one, Admission admission, long remaining, long resetNanos) {
-        LimitStatus answer = new LimitStatus();
-        answer.set(remaining, resetNanos);
+        LimitStatus reply = new LimitStatus();
+        reply.set(remaining, resetNanos);
         decided.computeIfAbsent(one.loop(), loop -> new ArrayList<>())
-                .add(() -> one.waiter().decided(admission, answer));
+                .add(() -> one.waiter().decided(admission, reply));
     }
 
     /** Delivers the decisions as one task per event loop. */
     void deliver() {
-        decided.forEach((loop, answers) -> {
+        decided.forEach((loop, replies) -> {
             try {
-                loop.execute(() -> answers.forEach(Runnable::run));
+                loop.execute(() -> replies.forEach(Runnable::run));
             } catch (RejectedExecutionException e) {
                 // The loop has ended, and its exchanges with it.
-                answers.clear();
+                replies.clear();
             }
         });
         decided.clear();

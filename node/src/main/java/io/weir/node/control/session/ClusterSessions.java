@@ -103,13 +103,13 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
         long idle = idleMillis.applyAsLong(upstream);
         String before = lost == null ? file.endpoint(session, System.currentTimeMillis()) : null;
         String wanted = before == null ? proposed : before;
-        CompletionStage<SessionMessage.Assigned> answer = AskPattern.ask(
+        CompletionStage<SessionMessage.Assigned> reply = AskPattern.ask(
                 region,
                 (ActorRef<SessionMessage.Assigned> replyTo) -> new PartitionEnvelope(
                         session.partition(), new SessionMessage.Assign(upstream, key, wanted, lost, idle, replyTo)),
                 OWNER_BOUND,
                 system.scheduler());
-        answer.whenComplete((assigned, failure) -> {
+        reply.whenComplete((assigned, failure) -> {
             if (failure == null) {
                 cache.put(session, assigned.endpoint(), TimeUnit.MILLISECONDS.toNanos(idle), System.nanoTime());
             }

@@ -155,13 +155,13 @@ final class SessionPartition {
         SessionKey key = new SessionKey(assign.upstream(), assign.key());
         long idleNanos = TimeUnit.MILLISECONDS.toNanos(assign.idleMillis());
         Result held = table.propose(key, assign.proposed(), assign.lost(), idleNanos, System.nanoTime());
-        Runnable answer = () -> assign.replyTo().tell(new SessionMessage.Assigned(held.endpoint()));
+        Runnable reply = () -> assign.replyTo().tell(new SessionMessage.Assigned(held.endpoint()));
         boolean awaited = held.needsReplication() && replicate(sessionOf(key, held, assign.idleMillis()));
         if (awaited) {
-            pendingReplies.put(sequence, answer);
+            pendingReplies.put(sequence, reply);
             timers.startSingleTimer(sequence, new SessionPartitionCommand.NotRemembered(sequence), REMEMBER_BOUND);
         } else {
-            answer.run();
+            reply.run();
         }
     }
 
@@ -184,10 +184,10 @@ final class SessionPartition {
     }
 
     private Behavior<SessionPartitionCommand> reply(long number) {
-        Runnable answer = pendingReplies.remove(number);
-        if (answer != null) {
+        Runnable reply = pendingReplies.remove(number);
+        if (reply != null) {
             timers.cancel(number);
-            answer.run();
+            reply.run();
         }
         return Behaviors.same();
     }

@@ -156,7 +156,7 @@ public final class SharedEntries {
     static CompletionStage<ReplicationResult> spread(
             ActorSystem<?> system, boolean stored, Function<Member, CompletableFuture<Boolean>> ask) {
         return MemberPoll.call(() -> members(system), ask)
-                .thenApply(answers -> new ReplicationResult(names(answers, true), names(answers, false), stored))
+                .thenApply(replies -> new ReplicationResult(names(replies, true), names(replies, false), stored))
                 .thenCompose(spread -> CutOffNodes.get(system).names().thenApply(spread::missingAlso));
     }
 
@@ -184,13 +184,13 @@ public final class SharedEntries {
                 (ActorRef<Held> replyTo) -> new EntryMessage.Await(id, text, replyTo),
                 confirmWithin,
                 system.scheduler());
-        return held.handle((answer, failure) -> answer != null).toCompletableFuture();
+        return held.handle((reply, failure) -> reply != null).toCompletableFuture();
     }
 
-    private static List<String> names(Map<Member, Boolean> answers, boolean held) {
-        return answers.entrySet().stream()
-                .filter(answer -> answer.getValue() == held)
-                .map(answer -> nameOf(answer.getKey()))
+    private static List<String> names(Map<Member, Boolean> replies, boolean held) {
+        return replies.entrySet().stream()
+                .filter(reply -> reply.getValue() == held)
+                .map(reply -> nameOf(reply.getKey()))
                 .sorted()
                 .toList();
     }
@@ -247,7 +247,7 @@ public final class SharedEntries {
             return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
                     .thenCompose(answered -> {
                         Map<M, Boolean> all = new HashMap<>(known);
-                        asked.forEach((member, answer) -> all.put(member, answer.join()));
+                        asked.forEach((member, reply) -> all.put(member, reply.join()));
                         return goOn(all, members, ask);
                     });
         }

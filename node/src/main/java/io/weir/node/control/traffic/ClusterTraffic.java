@@ -97,7 +97,7 @@ public final class ClusterTraffic implements TrafficDesk {
         ActorRef<TrafficMessage> there = SystemActors.on(system, member.address(), WIRE);
         CompletionStage<Told> told = AskPattern.ask(
                 there, (ActorRef<Told> replyTo) -> new TrafficMessage.Ask(replyTo), BOUND, system.scheduler());
-        return told.handle((answer, failure) -> answer != null && keep(nameOf(member), answer))
+        return told.handle((reply, failure) -> reply != null && keep(nameOf(member), reply))
                 .toCompletableFuture();
     }
 

@@ -135,7 +135,7 @@ final class BufferedRequestBody implements RequestBody {
         long most = Math.min(mostBytes, maxBytes());
         if (known == null ? exchange.request.headers().contentLength() > most : known.length > most) {
             exchange.deny(DataPlaneProblems.BODY_TOO_LARGE);
-            return Filter.Outcome.ANSWERED;
+            return Filter.Outcome.RESPONDED;
         }
         if (known != null) {
             return Filter.Outcome.CONTINUE;
@@ -168,7 +168,7 @@ final class BufferedRequestBody implements RequestBody {
         Problem problem = whole.problem();
         if (problem != null) {
             exchange.deny(problem);
-            return Filter.Outcome.ANSWERED;
+            return Filter.Outcome.RESPONDED;
         }
         replace(whole.bytes());
         return Filter.Outcome.CONTINUE;
@@ -177,7 +177,7 @@ final class BufferedRequestBody implements RequestBody {
     private void resume(Filter.Outcome outcome, Runnable then) {
         if (outcome == Filter.Outcome.CONTINUE) {
             exchange.continueWith(then);
-        } else if (outcome == Filter.Outcome.ANSWERED) {
+        } else if (outcome == Filter.Outcome.RESPONDED) {
             exchange.resume(outcome);
         }
     }

@@ -47,8 +47,8 @@ final class DataPlaneProblems {
             HeadFault.TOO_LARGE.problem().withDetail("The request headers exceed the upstream's limit");
     private static final Problem CONNECTION_LOST =
             Problem.of(502, "connection-lost", "The upstream closed the connection before its response");
-    private static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "Invalid upstream response");
-    private static final Problem ANSWER_TIMEOUT = Problem.of(504, "answer-timeout", "Upstream response timeout");
+    private static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "Invalid upstream response");
+    private static final Problem RESPONSE_TIMEOUT = Problem.of(504, "answer-timeout", "Upstream response timeout");
 
     private DataPlaneProblems() {}
 
@@ -61,8 +61,8 @@ final class DataPlaneProblems {
             case REFUSED -> REFUSED;
             case TOO_LARGE -> TOO_LARGE;
             case RESET -> CONNECTION_LOST;
-            case MALFORMED -> BAD_ANSWER;
-            case TIMEOUT -> ANSWER_TIMEOUT;
+            case MALFORMED -> BAD_RESPONSE;
+            case TIMEOUT -> RESPONSE_TIMEOUT;
         };
     }
 

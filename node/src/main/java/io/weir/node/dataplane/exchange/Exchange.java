@@ -339,7 +339,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
             Filter.Outcome outcome = nextFilter < filters.length
                     ? filters[nextFilter++].onRequest(this)
                     : held.collect(Integer.MAX_VALUE, () -> resume(Filter.Outcome.CONTINUE));
-            if (outcome == Filter.Outcome.ANSWERED) {
+            if (outcome == Filter.Outcome.RESPONDED) {
                 respondDenied();
                 return;
             }
@@ -384,7 +384,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
         awaited = false;
         try {
             enter(Phase.DECIDE);
-            if (outcome == Filter.Outcome.ANSWERED) {
+            if (outcome == Filter.Outcome.RESPONDED) {
                 respondDenied();
             } else {
                 runFilters();
@@ -450,7 +450,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     long credentialDeadline(long end, long now) {
         return switch (phase) {
             case TUNNEL -> end;
-            case RESPOND -> forwarding.endOfAnswer(end);
+            case RESPOND -> forwarding.endOfResponse(end);
             default -> Math.max(end, now + 1); // a request made in time gets its response
         };
     }
@@ -665,8 +665,8 @@ public final class Exchange implements CoreContext, FilterContext.Background {
     }
 
     @Override
-    public void askPeer(PeerDirectory.CachePeer peer, byte[] question, Duration patience, PeerReplyListener answer) {
-        PeerCacheCall call = new PeerCacheCall(traffic, (PeerPlan) peer, question, patience.toNanos(), answer);
+    public void askPeer(PeerDirectory.CachePeer peer, byte[] question, Duration patience, PeerReplyListener response) {
+        PeerCacheCall call = new PeerCacheCall(traffic, (PeerPlan) peer, question, patience.toNanos(), response);
         loop.events().execute(call::begin);
     }
 

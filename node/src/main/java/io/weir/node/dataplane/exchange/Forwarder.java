@@ -30,7 +30,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
     /** Grace period for responses of unknown length, which may be streams. Most finish much sooner. */
     private static final long TO_FINISH_MILLIS = 60_000;
 
-    private enum AnswerLength {
+    private enum ResponseLength {
         KNOWN,
         UNKNOWN,
         /** A stream of events. */
@@ -50,7 +50,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
 
     private long endBefore;
     private boolean busy;
-    private AnswerLength answerLength = AnswerLength.KNOWN;
+    private ResponseLength responseLength = ResponseLength.KNOWN;
     private @Nullable WebSocketTunnel tunnel;
 
     Forwarder(Exchange exchange, LoopExchanges traffic) {
@@ -69,7 +69,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
         tunnel = null;
         ticket++;
         endBefore = Long.MAX_VALUE;
-        answerLength = AnswerLength.KNOWN;
+        responseLength = ResponseLength.KNOWN;
     }
 
     void start() {
@@ -298,15 +298,15 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
 
     private void length(ParsedResponse head) {
         if (head.headers().contentLength() >= 0) {
-            answerLength = AnswerLength.KNOWN;
+            responseLength = ResponseLength.KNOWN;
         } else {
-            answerLength = EventStream.is(head) ? AnswerLength.ENDLESS : AnswerLength.UNKNOWN;
+            responseLength = EventStream.is(head) ? ResponseLength.ENDLESS : ResponseLength.UNKNOWN;
         }
     }
 
     /** Until when a started response may continue if the credential expires at {@code end}; Unix milliseconds. */
-    long endOfAnswer(long end) {
-        return switch (answerLength) {
+    long endOfResponse(long end) {
+        return switch (responseLength) {
             case ENDLESS -> end;
             case UNKNOWN -> Math.min(end, Long.MAX_VALUE - TO_FINISH_MILLIS) + TO_FINISH_MILLIS;
             case KNOWN -> Long.MAX_VALUE;

@@ -299,8 +299,8 @@ public final class LoopExchanges {
             if (!asks || !Arrays.equals(buffer, start, token, FOLDER, 0, FOLDER.length)) {
                 return null;
             }
-            String answer = certificates.httpChallenge(request.text(token, request.pathEnd()));
-            return answer == null ? null : answer.getBytes(StandardCharsets.US_ASCII);
+            String response = certificates.httpChallenge(request.text(token, request.pathEnd()));
+            return response == null ? null : response.getBytes(StandardCharsets.US_ASCII);
         }
     }
 

@@ -20,17 +20,17 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
     private final PeerPlan peer;
     private final byte[] request;
     private final long headNanos;
-    private final PeerReplyListener answer;
+    private final PeerReplyListener response;
     private @Nullable UpstreamStream stream;
     private boolean responding;
     private boolean over;
 
-    PeerCacheCall(LoopExchanges traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener answer) {
+    PeerCacheCall(LoopExchanges traffic, PeerPlan peer, byte[] request, long headNanos, PeerReplyListener response) {
         this.traffic = traffic;
         this.peer = peer;
         this.request = request;
         this.headNanos = headNanos;
-        this.answer = answer;
+        this.response = response;
     }
 
     void begin() {
@@ -44,7 +44,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
 
     @Override
     protected void onDeadline(long nowNanos) {
-        if (responding && answer.onSilence()) {
+        if (responding && response.onSilence()) {
             waitFor(SILENCE_NANOS);
             return;
         }
@@ -68,13 +68,13 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
 
     private void notAsked() {
         if (end()) {
-            answer.onNotSent();
+            response.onNotSent();
         }
     }
 
     private void fail() {
         if (end()) {
-            answer.onFailure();
+            response.onFailure();
         }
     }
 
@@ -111,7 +111,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
     @Override
     public void onInterim(ParsedResponse head) {
         waitFor(headNanos);
-        answer.onProgress();
+        response.onProgress();
     }
 
     @Override
@@ -127,7 +127,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
             return;
         }
         responding = true;
-        answer.onHead(head);
+        response.onHead(head);
         onBody(in, start, length, ended);
     }
 
@@ -139,10 +139,10 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
         if (length > 0) {
             byte[] data = new byte[length];
             in.getBytes(start, data);
-            answer.onData(data);
+            response.onData(data);
         }
         if (ended && end()) {
-            answer.onEnd();
+            response.onEnd();
         } else if (!ended) {
             waitFor(SILENCE_NANOS);
         }
@@ -151,7 +151,7 @@ final class PeerCacheCall extends TimerEntry implements ConnectionRequester, Ans
     @Override
     public void onTrailers(byte[] lines) {
         if (end()) {
-            answer.onEnd();
+            response.onEnd();
         }
     }
 

@@ -27,7 +27,7 @@ final class PreparedRoute {
     final byte[] responseLines;
 
     /** The lines for local responses, which keep their own content type. */
-    final byte[] ownAnswerLines;
+    final byte[] ownResponseLines;
 
     /** Bits of {@link ForwardingHeaders} that edits override. */
     final int withheld;
@@ -62,7 +62,7 @@ final class PreparedRoute {
         missingNames = missing.keySet().stream().map(HeaderName::of).toArray(HeaderName[]::new);
         missingLines = missing.entrySet().stream().map(PreparedRoute::line).toArray(byte[][]::new);
         responseLines = joined(lines(plan.response(), ""), plan.responseLines());
-        ownAnswerLines = joined(lines(plan.response(), TYPE), plan.responseLines());
+        ownResponseLines = joined(lines(plan.response(), TYPE), plan.responseLines());
         vary = varies == null ? null : ifAbsent(new VaryLine(varies));
         fixedBody = plan.action() instanceof Action.Respond fixed ? bytes(fixed.body()) : new byte[0];
         rewrites = plan.rewrite().isPresent();

@@ -89,14 +89,14 @@ final class ResponseChanges implements ClientResponse {
     }
 
     @Override
-    public void serve(ServedAnswer answer) {
+    public void serve(ServedAnswer response) {
         dropServed();
-        served = answer;
+        served = response;
     }
 
     @Override
-    public void serve(StreamingResponse answer) {
-        live = answer;
+    public void serve(StreamingResponse response) {
+        live = response;
     }
 
     private void dropServed() {

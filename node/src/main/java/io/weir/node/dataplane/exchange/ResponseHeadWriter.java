@@ -138,7 +138,7 @@ public final class ResponseHeadWriter {
         if (sheet != null) {
             sheet.addMissing(out, NO_LINES, null, exchange.response.extraLines(), exchange.response.extraLength());
         }
-        finish(out, sheet == null ? NO_LINES : sheet.ownAnswerLines, exchange);
+        finish(out, sheet == null ? NO_LINES : sheet.ownResponseLines, exchange);
     }
 
     /** @param edits lines that the route adds */

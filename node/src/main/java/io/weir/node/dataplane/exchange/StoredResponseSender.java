@@ -53,15 +53,15 @@ final class StoredResponseSender {
     }
 
     /** Takes over the retained body and releases it once all is written. The transport retains its own slices. */
-    void start(ServedAnswer answer) {
-        body = answer.body();
-        start(answer.head(), answer.start(), answer.length());
+    void start(ServedAnswer response) {
+        body = response.body();
+        start(response.head(), response.start(), response.length());
     }
 
-    void start(StreamingResponse answer) {
-        arriving = answer.body();
-        answer.body().enter();
-        start(answer.head(), 0, answer.body().length());
+    void start(StreamingResponse response) {
+        arriving = response.body();
+        response.body().enter();
+        start(response.head(), 0, response.body().length());
     }
 
     private void start(byte[] lines, long from, long length) {

@@ -52,8 +52,8 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
 
     /** A tunnel is not translated. */
     @Override
-    public boolean acceptsTunnel(ParsedResponse answer) {
-        untouched = to.acceptsTunnel(answer);
+    public boolean acceptsTunnel(ParsedResponse response) {
+        untouched = to.acceptsTunnel(response);
         return untouched;
     }
 
@@ -65,20 +65,20 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     @Override
     public void onHead(
             ParsedResponse received, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
-        ParsedResponse answer = to.relocated(received);
+        ParsedResponse response = to.relocated(received);
         if (untouched) {
-            to.onHead(answer, framing, in, start, length, ended);
+            to.onHead(response, framing, in, start, length, ended);
             return;
         }
-        exchange.call.onResponseHead(answer);
+        exchange.call.onResponseHead(response);
         if (framing == BodyReader.Framing.CHUNKED) {
             chunks = new BodyReader();
             chunks.beginChunks();
             chunks.keepTrailers();
         }
-        chain.deliverHead(answer);
+        chain.deliverHead(response);
         ParsedResponse said = head;
-        if (said != null && isUntouched(answer, said)) {
+        if (said != null && isUntouched(response, said)) {
             untouched = true;
             to.withoutTranslation();
             to.onHead(said, framing, in, start, length, ended);
@@ -88,12 +88,12 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     }
 
     /** Whether everything after the head can pass through unchanged. */
-    private boolean isUntouched(ParsedResponse answer, ParsedResponse said) {
+    private boolean isUntouched(ParsedResponse response, ParsedResponse said) {
         return chain.isAsIs()
                 && exchange.changes.ownTarget == null
-                && said.status() == answer.status()
-                && said.headers().chunked() == answer.headers().chunked()
-                && said.headers().contentLength() == answer.headers().contentLength();
+                && said.status() == response.status()
+                && said.headers().chunked() == response.headers().chunked()
+                && said.headers().contentLength() == response.headers().contentLength();
     }
 
     @Override
@@ -227,12 +227,12 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
 
     /** Receives the translated head. */
     @Override
-    public void head(ParsedResponse answer) {
-        head = answer;
+    public void head(ParsedResponse response) {
+        head = response;
         // RFC 9112 §6.3: the client would parse any body as the next response.
-        int status = answer.status();
+        int status = response.status();
         bodiless = exchange.request.method() == Method.HEAD || status == 204 || status == 304;
-        left = bodiless ? -1 : answer.headers().contentLength();
+        left = bodiless ? -1 : response.headers().contentLength();
     }
 
     /** Receives translated body bytes. */

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One translation in a chain, with its queued input. One body; confined to its loop. */
-final class TranslationStage implements AnswerTranslation.Answer, RequestTranslation.Request {
+final class TranslationStage implements AnswerTranslation.Response, RequestTranslation.Request {
     private final TranslationChain chain;
     private final BodyTranslation<? super TranslationStage> translation;
 

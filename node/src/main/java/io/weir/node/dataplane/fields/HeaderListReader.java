@@ -250,8 +250,8 @@ public final class HeaderListReader extends DefaultHttp2Headers {
     }
 
     /** Writes a response head; false if it is malformed, see {@link #fault}. */
-    public boolean answer(HeadBuffer out) {
-        fault = fault == null ? pseudo.faultOfAnswer() : fault;
+    public boolean response(HeadBuffer out) {
+        fault = fault == null ? pseudo.faultOfResponse() : fault;
         if (fault != null) {
             return false;
         }

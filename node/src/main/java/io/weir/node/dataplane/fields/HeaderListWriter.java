@@ -31,7 +31,7 @@ public final class HeaderListWriter {
     private AsciiString host = AsciiString.EMPTY_STRING;
 
     /** Converts a response head. */
-    public Http2Headers answer(HeadBuffer lines) {
+    public Http2Headers response(HeadBuffer lines) {
         byte[] bytes = lines.bytes();
         AsciiString status = values.of(bytes, STATUS_START, STATUS_START + 3);
         read(bytes, lineEnd(bytes, 0) + 2, lines.length());

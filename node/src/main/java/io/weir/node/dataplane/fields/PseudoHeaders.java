@@ -131,7 +131,7 @@ final class PseudoHeaders {
 
     /** The status must be three digits and not 101 (RFC 9113 §8.6). */
     @Nullable
-    String faultOfAnswer() {
+    String faultOfResponse() {
         if (ofRequests()) {
             return "a response has request pseudo-headers";
         }

@@ -63,7 +63,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
     private final PeerResolver peer;
     private final ProtocolDetector detector;
     private final Http1InputBuffer requests = new Http1InputBuffer(this);
-    private final Http1ResponseWriter answer = new Http1ResponseWriter(this);
+    private final Http1ResponseWriter response = new Http1ResponseWriter(this);
     private @Nullable Exchange exchange;
     private @Nullable ChannelHandlerContext context;
     private boolean counted;
@@ -181,7 +181,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
             return;
         }
         if (!keeps || traffic.draining()) {
-            closeAfterAnswer(false);
+            closeAfterResponse(false);
             return;
         }
         setDeadline(System.nanoTime() + gate.settings().idleNanos());
@@ -192,11 +192,11 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
 
     @Override
     public void endUnread() {
-        closeAfterAnswer(true);
+        closeAfterResponse(true);
     }
 
     /** Closes when all is sent; {@code lingering}: the client may still be sending. */
-    void closeAfterAnswer(boolean lingering) {
+    void closeAfterResponse(boolean lingering) {
         exchange = null;
         closing = true;
         requests.drop();
@@ -313,17 +313,17 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
 
     @Override
     public void sendContinue() {
-        answer.sendContinue();
+        response.sendContinue();
     }
 
     @Override
     public void sendInterim(ParsedResponse head) {
-        answer.interim(loop.headBytes(), head);
+        response.interim(loop.headBytes(), head);
     }
 
     @Override
     public void sendLocal(HeadBuffer head, byte[] content, int length) {
-        answer.local(head, content, length);
+        response.local(head, content, length);
     }
 
     @Override
@@ -331,7 +331,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
             ParsedResponse head, BodyReader.Framing framing, ByteBuf in, int start, int length, boolean ended) {
         Exchange current = exchange;
         if (current != null) {
-            answer.begin(current, head, framing, in, start, length, ended);
+            response.begin(current, head, framing, in, start, length, ended);
             if (head.status() == 101) {
                 beginTunnel();
             }
@@ -348,7 +348,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
 
     @Override
     public void sendPart(ByteBuf in, int start, int length, boolean ended) {
-        answer.part(in, start, length, ended);
+        response.part(in, start, length, ended);
         if (ended && tunnel) {
             Channel known = channel();
             known.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> LingeringClose.endOutput(known, tls));
@@ -372,7 +372,7 @@ public final class Http1ClientConnection extends ChannelInboundHandlerAdapter im
 
     @Override
     public void sendTrailers(byte[] lines) {
-        answer.trailers(lines);
+        response.trailers(lines);
     }
 
     @Override

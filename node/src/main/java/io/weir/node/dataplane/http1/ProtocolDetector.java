@@ -72,7 +72,7 @@ final class ProtocolDetector {
         if (!handshake.isSuccess()) {
             known.failed(handshake.cause());
         } else if (!known.established()) {
-            connection.closeAfterAnswer(false);
+            connection.closeAfterResponse(false);
         } else if (known.isHttp2()) {
             connection.switchToHttp2();
         } else {

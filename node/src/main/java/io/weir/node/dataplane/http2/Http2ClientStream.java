@@ -34,7 +34,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     private final Http2Stream stream;
     private final OutboundQueue out;
     private final Http2RequestBody request;
-    private final Http2ResponseWriter answer;
+    private final Http2ResponseWriter response;
     private final StreamWindow window = new StreamWindow(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     private @Nullable Exchange exchange;
     private boolean unread;
@@ -48,7 +48,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         this.stream = stream;
         this.request = new Http2RequestBody(stream.id(), webSocket);
         this.out = new OutboundQueue(stream, window, this::hasRoomAgain);
-        this.answer = new Http2ResponseWriter(connection, out);
+        this.response = new Http2ResponseWriter(connection, out);
     }
 
     Http2Stream stream() {
@@ -106,17 +106,17 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
 
     @Override
     public void sendContinue() {
-        answer.sendContinue();
+        response.sendContinue();
     }
 
     @Override
     public void sendInterim(ParsedResponse head) {
-        answer.interim(head);
+        response.interim(head);
     }
 
     @Override
     public void sendLocal(HeadBuffer head, byte[] content, int length) {
-        answer.local(head, Unpooled.wrappedBuffer(content), length);
+        response.local(head, Unpooled.wrappedBuffer(content), length);
     }
 
     @Override
@@ -127,18 +127,18 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
             HeadBuffer lines = current.headBytes();
             ResponseHeadWriter.write(lines, head, false, current);
             tunnel = head.status() == 101;
-            answer.head(lines, head, framing, in, start, length, ended);
+            response.head(lines, head, framing, in, start, length, ended);
         }
     }
 
     @Override
     public void sendPart(ByteBuf in, int start, int length, boolean ended) {
-        answer.part(in, start, length, ended);
+        response.part(in, start, length, ended);
     }
 
     @Override
     public void sendTrailers(byte[] lines) {
-        answer.trailers(lines);
+        response.trailers(lines);
     }
 
     @Override
@@ -166,7 +166,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
     /** Sends the end of a tunnel that the gateway closes. Returns whether nothing is left to do. */
     private boolean endTunnel() {
         if (tunnel && !out.ended) {
-            answer.end();
+            response.end();
             return !stream.state().localSideOpen();
         }
         return false;
@@ -228,7 +228,7 @@ final class Http2ClientStream extends TimerEntry implements ClientStream {
         }
         gone = true;
         window.close();
-        answer.mute();
+        response.mute();
         connection.traffic().loop().timer().remove(this);
         if (isResponseSent() && !unread) {
             connection.floodLimits().streamCompleted();

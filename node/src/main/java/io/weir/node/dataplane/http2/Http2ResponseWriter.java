@@ -52,7 +52,7 @@ final class Http2ResponseWriter {
     void interim(ParsedResponse head) {
         HeadBuffer lines = connection.traffic().loop().headBytes();
         ResponseHeadWriter.writeInterim(lines, head);
-        interim(fields().answer(lines));
+        interim(fields().response(lines));
     }
 
     private void interim(Http2Headers head) {
@@ -69,13 +69,13 @@ final class Http2ResponseWriter {
 
     /** Writes a complete local response. */
     void local(HeadBuffer lines, ByteBuf content, int length) {
-        send(fields().answer(lines), content, 0, length, true);
+        send(fields().response(lines), content, 0, length, true);
     }
 
     /** Writes the head and the first body bytes, {@code in[start, start + length)}. */
     void head(
             HeadBuffer lines, ParsedResponse head, Framing framing, ByteBuf in, int start, int length, boolean ended) {
-        Http2Headers converted = head.status() == 101 ? fields().openTunnel(lines) : fields().answer(lines);
+        Http2Headers converted = head.status() == 101 ? fields().openTunnel(lines) : fields().response(lines);
         if (framing == Framing.CHUNKED) {
             unchunk(converted, beginChunks(head.headers()), in, start, length, ended);
         } else {

@@ -97,11 +97,11 @@ public final class ClientHelloHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void reject(ChannelHandlerContext context, TlsHandshakeOutcome how, byte[] answer) {
+    private void reject(ChannelHandlerContext context, TlsHandshakeOutcome how, byte[] response) {
         refused = true;
         drop();
         connection.end(how);
-        context.writeAndFlush(Unpooled.wrappedBuffer(answer)).addListener(ChannelFutureListener.CLOSE);
+        context.writeAndFlush(Unpooled.wrappedBuffer(response)).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Checks for the first letter of an HTTP method. */

@@ -50,12 +50,12 @@ public final class TlsConnection {
         return front;
     }
 
-    /** @param answersChallenge whether this is an ACME challenge, so that no request follows */
-    void chosen(SslHandler newHandler, ServerCertificate certificate, String name, boolean answersChallenge) {
+    /** @param responsesChallenge whether this is an ACME challenge, so that no request follows */
+    void chosen(SslHandler newHandler, ServerCertificate certificate, String name, boolean responsesChallenge) {
         handler = newHandler;
         shown = certificate;
         serverName = name;
-        challenge = answersChallenge;
+        challenge = responsesChallenge;
     }
 
     /** Records the handshake outcome, unless one is already recorded. */

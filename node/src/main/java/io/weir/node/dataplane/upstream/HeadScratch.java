@@ -24,7 +24,7 @@ final class HeadScratch {
 
     /** Parses the latest HTTP/2 head; returns false if it is malformed. */
     boolean readFields() {
-        return reader.answer(lines) && head.parse(lines.bytes(), lines.length()) > 0;
+        return reader.response(lines) && head.parse(lines.bytes(), lines.length()) > 0;
     }
 
     /**

@@ -33,7 +33,7 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     private final EndpointPlan endpoint;
     private final Health.Active settings;
     private final Consumer<Probes.Result> then;
-    private final byte[] answer = new byte[MAX_HEAD_LENGTH];
+    private final byte[] response = new byte[MAX_HEAD_LENGTH];
     private final ParsedResponse head = new ParsedResponse();
     private final TimerEntry clock = new TimerEntry() {
         @Override
@@ -150,8 +150,8 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
-        int count = Math.min(in.readableBytes(), answer.length - length);
-        in.readBytes(answer, length, count);
+        int count = Math.min(in.readableBytes(), response.length - length);
+        in.readBytes(response, length, count);
         in.release();
         length += count;
         if (!done) {
@@ -160,8 +160,8 @@ public final class HealthProbe extends ChannelInboundHandlerAdapter {
     }
 
     private void evaluate() {
-        int end = head.parse(answer, length);
-        if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length == answer.length) {
+        int end = head.parse(response, length);
+        if (end == ParsedResponse.BAD || end == ParsedResponse.MORE && length == response.length) {
             finish(false, "the response is not HTTP");
         } else if (end != ParsedResponse.MORE) {
             int status = head.status();

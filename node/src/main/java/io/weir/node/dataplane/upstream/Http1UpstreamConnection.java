@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter implements UpstreamStream {
     private final EndpointPool pool;
-    private final Http1ResponseReader answer;
+    private final Http1ResponseReader response;
     private final TimerEntry idle = new TimerEntry() {
         @Override
         protected void onDeadline(long nowNanos) {
@@ -57,7 +57,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     Http1UpstreamConnection(
             EndpointPool pool, HeadScratch scratch, @Nullable EndpointTls tls, @Nullable SslContext context) {
         this.pool = pool;
-        this.answer = new Http1ResponseReader(this, scratch);
+        this.response = new Http1ResponseReader(this, scratch);
         this.tls = tls;
         this.context = context;
     }
@@ -119,7 +119,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public void begin(AnswerSink newSink, boolean isHead) {
-        answer.begin(newSink, isHead);
+        response.begin(newSink, isHead);
         requestSent = false;
     }
 
@@ -138,7 +138,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     public void send(ByteBuf part, boolean ended) {
         requestSent = ended;
         Channel known = channel();
-        if (ended && answer.isTunnel()) {
+        if (ended && response.isTunnel()) {
             endOutput(known, part);
             return;
         }
@@ -184,8 +184,8 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public void abandon() {
-        answer.detach();
-        if (answer.isTunnel()) {
+        response.detach();
+        if (response.isTunnel()) {
             channel().config().setOption(ChannelOption.SO_LINGER, 0); // propagate the reset
         }
         close();
@@ -193,7 +193,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public void endTunnel() {
-        answer.detach();
+        response.detach();
         pool.closesSoon(this);
         Channel known = channel();
         setReading(true);
@@ -212,7 +212,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        answer.read((ByteBuf) message);
+        response.read((ByteBuf) message);
     }
 
     /** Enables half-close. Over TLS, closing one direction closes both. */
@@ -237,17 +237,17 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         if (endedInOrder) {
-            answer.endTunnel();
+            response.endTunnel();
         }
-        AnswerSink whose = answer.end(); // null if both directions have ended
+        AnswerSink whose = response.end(); // null if both directions have ended
         pool.closed(this);
         if (whose == null) {
             return;
         }
-        if (answer.endsWithConnection() && (ssl == null || endedInOrder)) {
+        if (response.endsWithConnection() && (ssl == null || endedInOrder)) {
             whose.onBody(Unpooled.EMPTY_BUFFER, 0, 0, true);
         } else {
-            whose.onFailure(refused && !answer.isBegun() ? UpstreamFailure.TLS : UpstreamFailure.RESET);
+            whose.onFailure(refused && !response.isBegun() ? UpstreamFailure.TLS : UpstreamFailure.RESET);
         }
     }
 
@@ -257,15 +257,15 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
         if (event instanceof SslCloseCompletionEvent end) {
             endedInOrder |= end.isSuccess();
             context.close();
-        } else if (event instanceof ChannelInputShutdownEvent && answer.isTunnel() && !inputEnded) {
+        } else if (event instanceof ChannelInputShutdownEvent && response.isTunnel() && !inputEnded) {
             inputEnded = true;
-            answer.endTunnel();
+            response.endTunnel();
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        AnswerSink whose = answer.sink();
+        AnswerSink whose = response.sink();
         if (whose != null && context.channel().isWritable()) {
             whose.onUpstreamWritable();
         }
@@ -273,7 +273,7 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (ssl != null && answer.sink() != null && !answer.isBegun() && !used && TlsFailure.isTls(cause)) {
+        if (ssl != null && response.sink() != null && !response.isBegun() && !used && TlsFailure.isTls(cause)) {
             refused = true;
             pool.tlsFailed(cause);
         }

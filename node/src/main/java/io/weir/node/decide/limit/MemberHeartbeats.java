@@ -77,32 +77,32 @@ public final class MemberHeartbeats {
         return members.keySet();
     }
 
-    public void onReply(Reply answer, long heardNanos) {
-        if (!members.containsKey(answer.node())) {
+    public void onReply(Reply reply, long heardNanos) {
+        if (!members.containsKey(reply.node())) {
             return;
         }
-        Beat before = beats.get(answer.node());
+        Beat before = beats.get(reply.node());
         if (before == null) {
-            before = new Beat(answer.pingSent() - 1, heardNanos, 0, false, 0, heardNanos, false, 0, false);
-        } else if (answer.pingSent() - before.contactSent() <= 0) {
+            before = new Beat(reply.pingSent() - 1, heardNanos, 0, false, 0, heardNanos, false, 0, false);
+        } else if (reply.pingSent() - before.contactSent() <= 0) {
             return;
         }
-        beats.put(answer.node(), after(before, answer, heardNanos));
+        beats.put(reply.node(), after(before, reply, heardNanos));
     }
 
-    private Beat after(Beat before, Reply answer, long heardNanos) {
-        boolean dropped = !answer.fenced();
+    private Beat after(Beat before, Reply reply, long heardNanos) {
+        boolean dropped = !reply.fenced();
         boolean goesOn = before.dropped() && heardNanos - before.droppedSent() < times.silent();
         return new Beat(
-                answer.pingSent(),
+                reply.pingSent(),
                 heardNanos,
-                answer.pongSent(),
+                reply.pongSent(),
                 before.dropped() || dropped,
-                dropped ? answer.pingSent() : before.droppedSent(),
+                dropped ? reply.pingSent() : before.droppedSent(),
                 !dropped || goesOn ? before.runStart() : heardNanos,
-                before.confirms() || answer.member(),
-                answer.member() ? answer.pingSent() : before.confirmedSent(),
-                before.retired() || answer.retired());
+                before.confirms() || reply.member(),
+                reply.member() ? reply.pingSent() : before.confirmedSent(),
+                before.retired() || reply.retired());
     }
 
     /** Whether no majority has replied to a ping sent within F. Pings are then only liveness checks. */

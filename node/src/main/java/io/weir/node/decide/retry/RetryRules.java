@@ -39,13 +39,18 @@ public final class RetryRules {
      * @param failed failed attempts, including this one; at least 1
      * @param sent whether this attempt wrote any of the request
      * @param replayable whether all body bytes read from the client are still buffered
-     * @param answerBegun whether any of a response was forwarded to the client
+     * @param responseBegun whether any of a response was forwarded to the client
      */
     public RetryDecision afterFailure(
-            Retry.Condition failure, Method method, int failed, boolean sent, boolean replayable, boolean answerBegun) {
+            Retry.Condition failure,
+            Method method,
+            int failed,
+            boolean sent,
+            boolean replayable,
+            boolean responseBegun) {
         // A connection that never opened carried nothing, whatever the sent flag is.
         boolean acted = sent && failure != Retry.Condition.CONNECT_FAILURE;
-        return decide(isRetried(failure), method, failed, acted, replayable, answerBegun);
+        return decide(isRetried(failure), method, failed, acted, replayable, responseBegun);
     }
 
     /**
@@ -85,8 +90,8 @@ public final class RetryRules {
     }
 
     private RetryDecision decide(
-            boolean configured, Method method, int failed, boolean acted, boolean replayable, boolean answerBegun) {
-        if (answerBegun) {
+            boolean configured, Method method, int failed, boolean acted, boolean replayable, boolean responseBegun) {
+        if (responseBegun) {
             return RetryDecision.ANSWER_BEGUN;
         } else if (!configured) {
             return RetryDecision.NOT_CONFIGURED;

@@ -247,7 +247,7 @@ final class AdaptFilter implements Filter {
 
     /** A response that will be adapted must be requested whole and uncompressed. */
     private void adaptResponse(FilterContext exchange, List<VersionOperation> operations) {
-        boolean reads = version.chain().readsAnswer(operations, OK);
+        boolean reads = version.chain().readsResponse(operations, OK);
         if (reads) {
             drop(exchange, RANGES);
         }
@@ -256,13 +256,13 @@ final class AdaptFilter implements Filter {
         boolean head = asked.method() == Method.HEAD;
         String requestId = exchange.requestId();
         exchange.response().translate(() -> new AdaptedAnswer(version, operations, host, head, requestId, workers));
-        if (reads || version.chain().readsAnswer(operations, BAD)) {
+        if (reads || version.chain().readsResponse(operations, BAD)) {
             exchange.response().decode(version.mostBytes());
         }
     }
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * others are streamed.
  */
 final class AdaptedAnswer implements AnswerTranslation {
-    private static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "Invalid upstream response");
+    private static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "Invalid upstream response");
 
     private final AdaptedVersion version;
     private final List<VersionOperation> operations;
@@ -61,11 +61,11 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     @Override
-    public void onHead(ParsedResponse head, Answer to) {
+    public void onHead(ParsedResponse head, Response to) {
         status = head.status();
         fields = ResponseHeaders.of(head);
         rewriteVersionHeaders();
-        boolean adapts = version.chain().readsAnswer(operations, status) && (isJson() || status == 304);
+        boolean adapts = version.chain().readsResponse(operations, status) && (isJson() || status == 304);
         if (adapts) {
             fields.onBodyReplaced();
         }
@@ -117,10 +117,10 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     /** Sends the adapted head and passes the body through. */
-    private void pass(Answer to) {
-        AdaptedMessage message = AdaptedMessage.answer(operations, status, fields::value, null);
+    private void pass(Response to) {
+        AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, null);
         try {
-            version.chain().answer(message);
+            version.chain().response(message);
         } catch (AdaptationException e) {
             bad(e.reason(), to);
             return;
@@ -138,7 +138,7 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     /** Responds without a body, whatever the backend declared. */
-    private void empty(int told, Answer to) {
+    private void empty(int told, Response to) {
         if (isBodiless(told)) {
             fields.remove("content-length");
         } else {
@@ -155,7 +155,7 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     @Override
-    public void onData(byte[] data, Answer to) {
+    public void onData(byte[] data, Response to) {
         ByteArrayOutputStream kept = body;
         if (kept == null) {
             return; // already reported as too large
@@ -169,13 +169,13 @@ final class AdaptedAnswer implements AnswerTranslation {
     }
 
     @Override
-    public void onEnd(byte[] trailers, Answer to) {
+    public void onEnd(byte[] trailers, Response to) {
         ByteArrayOutputStream kept = body;
         byte[] bytes = kept == null ? new byte[0] : kept.toByteArray();
         if (bytes.length == 0) {
-            AdaptedMessage message = AdaptedMessage.answer(operations, status, fields::value, null);
+            AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, null);
             try {
-                version.chain().answer(message);
+                version.chain().response(message);
                 take(message);
                 empty(message.status(), to);
             } catch (AdaptationException e) {
@@ -197,7 +197,7 @@ final class AdaptedAnswer implements AnswerTranslation {
 
     /** A prepared response, computed on the loop or a worker. */
     private interface DeferredResponse {
-        void send(Answer to);
+        void send(Response to);
     }
 
     private DeferredResponse adapted(byte[] bytes) {
@@ -211,9 +211,9 @@ final class AdaptedAnswer implements AnswerTranslation {
             Problem refused = read.refused();
             return to -> bad(refused == null ? "The response is not JSON" : reason(refused), to);
         }
-        AdaptedMessage message = AdaptedMessage.answer(operations, status, fields::value, tree);
+        AdaptedMessage message = AdaptedMessage.response(operations, status, fields::value, tree);
         try {
-            version.chain().answer(message);
+            version.chain().response(message);
         } catch (AdaptationException e) {
             return to -> bad(e.reason(), to);
         }
@@ -235,7 +235,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         return refused.detail().isEmpty() ? refused.title() : refused.title() + ": " + refused.detail();
     }
 
-    private void send(AdaptedMessage message, byte[] told, Answer to) {
+    private void send(AdaptedMessage message, byte[] told, Response to) {
         take(message);
         boolean bodiless = isBodiless(message.status());
         if (!bodiless) {
@@ -248,15 +248,15 @@ final class AdaptedAnswer implements AnswerTranslation {
         to.end();
     }
 
-    private void tooLarge(Answer to) {
+    private void tooLarge(Response to) {
         bad("The response is larger than adapt.max-body", to);
     }
 
-    private void bad(String why, Answer to) {
-        problem(BAD_ANSWER.withDetail(why), to);
+    private void bad(String why, Response to) {
+        problem(BAD_RESPONSE.withDetail(why), to);
     }
 
-    private void problem(Problem problem, Answer to) {
+    private void problem(Problem problem, Response to) {
         byte[] json = ProblemText.json(problem, requestId);
         ResponseHeaders told = new ResponseHeaders();
         told.set("Content-Type", "application/problem+json");

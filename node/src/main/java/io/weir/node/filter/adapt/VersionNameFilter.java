@@ -59,7 +59,7 @@ public final class VersionNameFilter implements Filter {
                 };
         if (twice) {
             exchange.deny(TWICE);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         return Outcome.CONTINUE;
     }

@@ -129,7 +129,7 @@ public final class AuthenticateFilter implements Filter {
 
     private static Outcome denyOutOfDate(FilterContext exchange) {
         exchange.deny(StalenessGuard.OUT_OF_DATE);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private Outcome examine(FilterContext exchange) {
@@ -180,7 +180,7 @@ public final class AuthenticateFilter implements Filter {
         if (needed.state(standings) != State.MET) {
             if (isUndecided(results)) {
                 exchange.deny(UNAVAILABLE);
-                return Outcome.ANSWERED;
+                return Outcome.RESPONDED;
             }
             return reject(exchange, needed, results, standings);
         }
@@ -217,7 +217,7 @@ public final class AuthenticateFilter implements Filter {
         exchange.log().denialReason(reason(results));
         challenge(exchange, results);
         exchange.deny(UNAUTHENTICATED);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /**

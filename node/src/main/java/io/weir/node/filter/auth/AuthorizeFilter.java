@@ -71,7 +71,7 @@ public final class AuthorizeFilter implements Filter {
             askForScopes(exchange, subject);
             exchange.deny(FORBIDDEN);
         }
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private boolean couldAuthenticate(RequestSubject subject) {

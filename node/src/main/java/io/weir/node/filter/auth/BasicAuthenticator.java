@@ -152,12 +152,12 @@ final class BasicAuthenticator implements Authenticator {
         Login hashed = login == null ? hashes.get(checks.choose(sent.username(), hashes.size())) : login;
         Result good = login == null ? wrong : login.known;
         try {
-            CompletableFuture<Boolean> answer =
+            CompletableFuture<Boolean> response =
                     checks.check(sent.username(), hashed.hashText, hashed.hash, sent.password());
-            if (answer.isDone() && !answer.isCompletedExceptionally()) {
-                return answer.join() ? good : wrong;
+            if (response.isDone() && !response.isCompletedExceptionally()) {
+                return response.join() ? good : wrong;
             }
-            answer.whenCompleteAsync(
+            response.whenCompleteAsync(
                     (matches, failed) -> later.onResult(failed != null ? Result.WRONG : isTrue(matches) ? good : wrong),
                     exchange.loop());
             return Result.PENDING;

@@ -95,7 +95,7 @@ final class CredentialCheck implements Authenticator.AuthCallback {
         if (result instanceof Authenticator.Result.InvalidCredential mistaken && mistaken.guess() != null) {
             return charged(filter.guesses().charge(exchange, mistaken.guess(), pause -> resume(charged(pause))));
         }
-        return result instanceof Authenticator.Result.Responded ? Outcome.ANSWERED : Outcome.CONTINUE;
+        return result instanceof Authenticator.Result.Responded ? Outcome.RESPONDED : Outcome.CONTINUE;
     }
 
     /** The reason to reject an otherwise valid credential, or null. */
@@ -117,7 +117,7 @@ final class CredentialCheck implements Authenticator.AuthCallback {
             return Outcome.CONTINUE;
         }
         FailedLoginLimiter.reject(exchange, pauseNanos);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** A request with an invalid credential is never admitted as anonymous. */

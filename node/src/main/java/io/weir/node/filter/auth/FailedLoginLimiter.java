@@ -148,15 +148,15 @@ final class FailedLoginLimiter {
         long run() {
             while (next < keys.size()) {
                 byte[] key = keys.get(next).bytes();
-                LimitStatus answer = new LimitStatus();
+                LimitStatus response = new LimitStatus();
                 Limiter limiter = limiters[next];
-                Limiter.Admission admission = limiter.admit(key, 0, key.length, System.nanoTime(), answer);
+                Limiter.Admission admission = limiter.admit(key, 0, key.length, System.nanoTime(), response);
                 if (admission == Limiter.Admission.WAIT) {
                     limiter.await(key, 0, key.length, exchange.loop(), this);
                     return WAIT;
                 }
                 if (admission == Limiter.Admission.DENIED) {
-                    return paused(answer);
+                    return paused(response);
                 }
                 next++;
             }
@@ -165,9 +165,9 @@ final class FailedLoginLimiter {
         }
 
         @Override
-        public void decided(Limiter.Admission admission, LimitStatus answer) {
+        public void decided(Limiter.Admission admission, LimitStatus response) {
             if (admission != Limiter.Admission.ADMITTED) {
-                taker.charged(paused(answer));
+                taker.charged(paused(response));
                 return;
             }
             next++;
@@ -177,8 +177,8 @@ final class FailedLoginLimiter {
             }
         }
 
-        private long paused(LimitStatus answer) {
-            long pause = Math.max(MIN_NANOS, answer.resetNanos());
+        private long paused(LimitStatus response) {
+            long pause = Math.max(MIN_NANOS, response.resetNanos());
             remember(keys.get(next), pause);
             return pause;
         }

@@ -139,13 +139,13 @@ final class LoginEndpoints {
         exchange.response().addHeader("Location", location);
         exchange.response().addHeader("Cache-Control", "no-store");
         exchange.response().send(status, "", NO_BODY);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.response().addHeader("Cache-Control", "no-store");
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** The external scheme and authority. */
@@ -275,7 +275,7 @@ final class LoginEndpoints {
         } else {
             exchange.deny(status == 400 ? BAD_LOGOUT : UNAVAILABLE);
         }
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private Outcome handleLogout(FilterContext exchange) {

@@ -81,7 +81,7 @@ final class SignedRequestCheck {
         }
         return switch (exchange.body().collect(claim.mostBodyBytes(), () -> resume(withBody(signer)))) {
             case CONTINUE -> withBody(signer);
-            case ANSWERED -> Result.ANSWERED;
+            case RESPONDED -> Result.ANSWERED;
             case WAIT -> Result.PENDING;
         };
     }

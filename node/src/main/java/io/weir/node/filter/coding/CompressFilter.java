@@ -53,7 +53,7 @@ public final class CompressFilter implements Filter {
         Optional<ContentCoding> coding = accepted == null ? Optional.empty() : AcceptEncoding.choose(accepted, codings);
         boolean isHead = exchange.head().method() == Method.HEAD;
         strengthen(exchange);
-        exchange.response().translate(() -> new CompressedAnswer(this, coding, isHead, exchange));
+        exchange.response().translate(() -> new CompressedResponse(this, coding, isHead, exchange));
         return Outcome.CONTINUE;
     }
 
@@ -117,7 +117,7 @@ public final class CompressFilter implements Filter {
      * Compresses a response, flushing after each chunk so that nothing is delayed. Passes it through if it is already
      * encoded or partial, or if the client accepts no coding.
      */
-    private static final class CompressedAnswer implements AnswerTranslation {
+    private static final class CompressedResponse implements AnswerTranslation {
         private static final byte[] NOTHING = {};
         private static final String ACCEPT_ENCODING = "Accept-Encoding";
 
@@ -132,7 +132,7 @@ public final class CompressFilter implements Filter {
         private long bytesIn;
         private long bytesOut;
 
-        CompressedAnswer(
+        CompressedResponse(
                 CompressFilter filter, Optional<ContentCoding> coding, boolean isHead, FilterContext exchange) {
             this.filter = filter;
             this.coding = coding;
@@ -140,13 +140,13 @@ public final class CompressFilter implements Filter {
             this.exchange = exchange;
         }
 
-        private void emit(byte[] coded, Answer to) {
+        private void emit(byte[] coded, Response to) {
             bytesOut += coded.length;
             to.body(coded);
         }
 
         @Override
-        public void onHead(ParsedResponse head, Answer to) {
+        public void onHead(ParsedResponse head, Response to) {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);
             int status = head.status();
             long length = head.headers().contentLength();
@@ -181,7 +181,7 @@ public final class CompressFilter implements Filter {
                     && !lines.hasDirective("no-transform");
         }
 
-        private void begin(int status, long length, ContentCoding chosen, ResponseHeaderLines lines, Answer to) {
+        private void begin(int status, long length, ContentCoding chosen, ResponseHeaderLines lines, Response to) {
             Compressor begun = isHead ? null : filter.compressor(chosen);
             if (begun == null && !isHead) {
                 to.passThrough(status, lines.vary(ACCEPT_ENCODING).bytes());
@@ -194,14 +194,14 @@ public final class CompressFilter implements Filter {
         }
 
         @Override
-        public void onData(byte[] more, Answer to) {
+        public void onData(byte[] more, Response to) {
             data = more;
             position = 0;
             processMore(to);
         }
 
         @Override
-        public void onEnd(byte[] lines, Answer to) {
+        public void onEnd(byte[] lines, Response to) {
             Compressor known = compressor;
             if (known != null) {
                 known.finish(coded -> emit(coded, to));
@@ -210,7 +210,7 @@ public final class CompressFilter implements Filter {
         }
 
         @Override
-        public boolean processMore(Answer to) {
+        public boolean processMore(Response to) {
             Compressor known = compressor;
             if (known == null || position == data.length) {
                 return false;
@@ -244,14 +244,14 @@ public final class CompressFilter implements Filter {
     }
 
     /** The {@code compress} policy for fixed responses. The body is compressed once, at compile time. */
-    public static final class FixedAnswerFilter implements Filter {
-        private final Action.Respond answer;
+    public static final class FixedResponseFilter implements Filter {
+        private final Action.Respond response;
         private final byte[] plain;
         private final List<ContentCoding> codings;
         private final Map<ContentCoding, byte[]> coded = new EnumMap<>(ContentCoding.class);
 
-        private FixedAnswerFilter(CodingPolicy.Compress policy, Action.Respond answer, byte[] plain) {
-            this.answer = answer;
+        private FixedResponseFilter(CodingPolicy.Compress policy, Action.Respond response, byte[] plain) {
+            this.response = response;
             this.plain = plain;
             this.codings = Codings.available(policy.name(), policy.codings());
             for (ContentCoding coding : codings) {
@@ -260,12 +260,12 @@ public final class CompressFilter implements Filter {
         }
 
         /** Empty if the policy does not compress this response. */
-        public static Optional<Filter> of(CodingPolicy.Compress policy, Action.Respond answer) {
-            byte[] plain = answer.body().getBytes(StandardCharsets.UTF_8);
+        public static Optional<Filter> of(CodingPolicy.Compress policy, Action.Respond response) {
+            byte[] plain = response.body().getBytes(StandardCharsets.UTF_8);
             boolean fits = plain.length > 0
                     && plain.length >= policy.leastBytes()
-                    && new MediaTypeSet(policy.types()).contains(answer.contentType());
-            return fits ? Optional.of(new FixedAnswerFilter(policy, answer, plain)) : Optional.empty();
+                    && new MediaTypeSet(policy.types()).contains(response.contentType());
+            return fits ? Optional.of(new FixedResponseFilter(policy, response, plain)) : Optional.empty();
         }
 
         private byte[] compressed(ContentCoding coding, int level) {
@@ -290,8 +290,8 @@ public final class CompressFilter implements Filter {
                 exchange.response().addHeader("Content-Encoding", chosen.get().token());
                 exchange.log().compression(chosen.get().token(), plain.length, body.length);
             }
-            exchange.response().send(answer.status(), answer.contentType(), body);
-            return Outcome.ANSWERED;
+            exchange.response().send(response.status(), response.contentType(), body);
+            return Outcome.RESPONDED;
         }
     }
 }

@@ -55,7 +55,7 @@ public final class DecompressFilter implements Filter {
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** Decodes a request body in chunks and rejects it as soon as it exceeds a limit. */

@@ -27,7 +27,7 @@ public final class DecompressedResponse implements AnswerTranslation {
     }
 
     @Override
-    public void onHead(ParsedResponse head, Answer to) {
+    public void onHead(ParsedResponse head, Response to) {
         ResponseHeaderLines lines = ResponseHeaderLines.of(head);
         int status = head.status();
         String coded = lines.joined("content-encoding");
@@ -52,7 +52,7 @@ public final class DecompressedResponse implements AnswerTranslation {
     }
 
     @Override
-    public void onData(byte[] data, Answer to) {
+    public void onData(byte[] data, Response to) {
         ContentDecoder known = decoding;
         if (known != null) {
             known.feed(data);
@@ -60,7 +60,7 @@ public final class DecompressedResponse implements AnswerTranslation {
     }
 
     @Override
-    public boolean processMore(Answer to) {
+    public boolean processMore(Response to) {
         ContentDecoder known = decoding;
         if (known == null) {
             return false;
@@ -76,7 +76,7 @@ public final class DecompressedResponse implements AnswerTranslation {
     }
 
     @Override
-    public void onEnd(byte[] trailers, Answer to) {
+    public void onEnd(byte[] trailers, Response to) {
         ContentDecoder known = decoding;
         try {
             if (known != null) {

@@ -33,7 +33,7 @@ public final class AddressFilter implements Filter {
             return Outcome.CONTINUE;
         }
         exchange.deny(DENIED);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** Reads networks given inline or in a file, one per line ({@code #} starts a comment). */

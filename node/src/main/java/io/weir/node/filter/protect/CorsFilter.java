@@ -109,12 +109,12 @@ public final class CorsFilter implements Filter {
                         case OTHER_METHOD -> "The method is not allowed";
                         case OTHER_HEADER -> "A requested header is not allowed";
                     }));
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         allowOrigin(exchange);
         allowMethodsAndHeaders(exchange, announced);
         exchange.response().send(204, "", NOTHING);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private void allowMethodsAndHeaders(FilterContext exchange, Preflight announced) {

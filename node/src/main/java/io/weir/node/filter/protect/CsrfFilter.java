@@ -25,6 +25,6 @@ public final class CsrfFilter implements Filter {
             return Outcome.CONTINUE;
         }
         exchange.deny(verdict == CsrfRules.Verdict.FOREIGN ? FOREIGN : UNKNOWN);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 }

@@ -34,7 +34,7 @@ public final class RequestLimitsFilter implements Filter {
         RequestHead head = exchange.head();
         if (policy.uriBytes() > 0 && targetLength(head) > policy.uriBytes()) {
             exchange.deny(URI);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         long length = exchange.body().length();
         if (length == 0) {
@@ -43,7 +43,7 @@ public final class RequestLimitsFilter implements Filter {
         if (policy.bodyBytes() > 0) {
             if (length > policy.bodyBytes()) {
                 exchange.deny(BODY);
-                return Outcome.ANSWERED;
+                return Outcome.RESPONDED;
             }
             exchange.body().limit(policy.bodyBytes());
         }
@@ -81,6 +81,6 @@ public final class RequestLimitsFilter implements Filter {
             }
         }
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 }

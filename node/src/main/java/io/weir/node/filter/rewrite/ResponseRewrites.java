@@ -96,23 +96,23 @@ final class ResponseRewrites {
         AnswerTranslation begin() {
             return new AnswerTranslation() {
                 @Override
-                public void onHead(ParsedResponse head, Answer to) {
+                public void onHead(ParsedResponse head, Response to) {
                     rewrite(head, to);
                 }
 
                 @Override
-                public void onData(byte[] data, Answer to) {
+                public void onData(byte[] data, Response to) {
                     to.body(data);
                 }
 
                 @Override
-                public void onEnd(byte[] trailers, Answer to) {
+                public void onEnd(byte[] trailers, Response to) {
                     to.end(trailers);
                 }
             };
         }
 
-        private void rewrite(ParsedResponse head, AnswerTranslation.Answer to) {
+        private void rewrite(ParsedResponse head, AnswerTranslation.Response to) {
             ResponseHeaders headers = ResponseHeaders.of(head);
             int status = head.status();
             for (int i = 0; i < rules.length; i++) {

@@ -36,7 +36,7 @@ public final class RewriteFilter implements Filter {
     private final QueryEdits query;
     private final CompiledEdits parameters;
     private final HeaderRewrites fields;
-    private final ResponseRewrites answers;
+    private final ResponseRewrites responses;
 
     public RewriteFilter(RewritePolicy policy) {
         RequestEdits request = policy.request();
@@ -49,13 +49,14 @@ public final class RewriteFilter implements Filter {
                 request.query().set().keySet());
         parameters = CompiledEdits.of(request.query(), name -> EncodingContext.QUERY);
         fields = new HeaderRewrites(request.headers());
-        answers = new ResponseRewrites(policy.response());
+        responses = new ResponseRewrites(policy.response());
     }
 
     @Override
     public Outcome onRequest(FilterContext exchange) {
         try {
-            ResponseRewrites.Bound bound = answers.isEmpty() || exchange.isWebSocket() ? null : answers.bind(exchange);
+            ResponseRewrites.Bound bound =
+                    responses.isEmpty() || exchange.isWebSocket() ? null : responses.bind(exchange);
             HeaderRewrites.Prepared prepared = fields.prepare(exchange);
             if (editsTarget) {
                 editTarget(exchange);
@@ -67,7 +68,7 @@ public final class RewriteFilter implements Filter {
             return Outcome.CONTINUE;
         } catch (TemplateValueException e) {
             exchange.deny(e.problem());
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
     }
 

@@ -32,9 +32,9 @@ class DemoBackendTest {
         HttpRequest request = HttpRequest.newBuilder(uri("/hello/you?a=1"))
                 .header("X-Seen", "yes")
                 .build();
-        HttpResponse<String> answer = client.send(request, BodyHandlers.ofString());
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.body()).contains("\"backend\":\"b7\"", "\"path\":\"/hello/you?a=1\"", "\"X-seen\":\"yes\"");
+        HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body()).contains("\"backend\":\"b7\"", "\"path\":\"/hello/you?a=1\"", "\"X-seen\":\"yes\"");
     }
 
     @Test

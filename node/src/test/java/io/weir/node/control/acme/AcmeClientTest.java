@@ -119,14 +119,14 @@ final class AcmeClientTest {
     }
 
     @Test
-    void aServerThatStopsInTheMiddleOfAnAnswerIsLeft() throws InterruptedException {
+    void aServerThatStopsInTheMiddleOfAReplyIsLeft() throws InterruptedException {
         server.twist((path, usual) -> path.equals("/dir") ? usual.stopping() : usual);
         assertThat(order(terms(""), Duration.ofMillis(250)).reason())
                 .isEqualTo("the server cannot be reached: no response from " + server.directory() + " within 250 ms");
     }
 
     @Test
-    void anAnswerWithoutEndIsNotReadToIt() throws InterruptedException {
+    void aReplyWithoutEndIsNotReadToIt() throws InterruptedException {
         server.twist((path, usual) -> usual.saying("[" + " ".repeat(WholeBody.MAX_BYTES)));
         assertThat(order(terms("")).reason())
                 .isEqualTo("the server cannot be reached: the response has more than 1048576 bytes");
@@ -149,7 +149,7 @@ final class AcmeClientTest {
     }
 
     @Test
-    void anAnswerThatIsCutOrChangedAnywhereEndsInAReason() {
+    void aReplyThatIsCutOrChangedAnywhereEndsInAReason() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         for (int i = 0; i < 60; i++) {

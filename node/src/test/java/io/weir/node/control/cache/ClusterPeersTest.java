@@ -126,7 +126,7 @@ final class ClusterPeersTest {
     }
 
     @Test
-    void whatIsPurgedIsGoneOnAllMembersWhenTheAnswerComes() throws Exception {
+    void whatIsPurgedIsGoneOnAllMembersWhenTheReplyComes() throws Exception {
         long seed = Long.getLong("weir.purge.seed", System.nanoTime());
         Random random = new Random(seed);
         AtomicInteger version = new AtomicInteger();
@@ -155,7 +155,7 @@ final class ClusterPeersTest {
                 }
                 readers.stop();
                 System.out.println("purges under load: seed " + seed + ", " + version + " rounds, " + restarts
-                        + " restarts, " + partly + " not everywhere, " + readers.answers + " answers, "
+                        + " restarts, " + partly + " not everywhere, " + readers.replies + " answers, "
                         + readers.hits + " from caches, " + readers.shared + " from other nodes, "
                         + readers.failures.size() + " old");
                 assertThat(readers.failures).as("seed " + seed).isEmpty();
@@ -194,9 +194,9 @@ final class ClusterPeersTest {
             if (purge.kind() != Purge.Kind.URL && purged.spread().applied().size() >= nodes.size()) {
                 node.floor = round;
             }
-            WireMessage answer = get(node, "/k0");
-            assertThat(Integer.parseInt(answer.body()))
-                    .as(node.name + " after " + purge + ": " + answer.field("Cache-Status"))
+            WireMessage reply = get(node, "/k0");
+            assertThat(Integer.parseInt(reply.body()))
+                    .as(node.name + " after " + purge + ": " + reply.field("Cache-Status"))
                     .isGreaterThanOrEqualTo(purged.spread().applied().size() >= nodes.size() ? round : 0);
         }
         return purged.spread().everywhere();
@@ -206,7 +206,7 @@ final class ClusterPeersTest {
     private static final class Readers {
         private final List<Node> nodes;
         private final AtomicBoolean stopped = new AtomicBoolean();
-        private final AtomicLong answers = new AtomicLong();
+        private final AtomicLong replies = new AtomicLong();
         private final AtomicLong hits = new AtomicLong();
         private final AtomicLong shared = new AtomicLong();
         private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -238,13 +238,13 @@ final class ClusterPeersTest {
 
         private void read(WireClient client, Node node, String path) {
             int floor = node.floor;
-            WireMessage answer = client.get(path);
-            answers.incrementAndGet();
-            String status = answer.field("Cache-Status").orElse("");
+            WireMessage reply = client.get(path);
+            replies.incrementAndGet();
+            String status = reply.field("Cache-Status").orElse("");
             hits.addAndGet(status.contains("hit") || status.contains("collapsed") ? 1 : 0);
             shared.addAndGet(status.contains("peer-") ? 1 : 0);
-            if (answer.status() != 200 || Integer.parseInt(answer.body()) < floor) {
-                failures.add(node.name + " gave " + answer.status() + " " + answer.body() + " for " + path
+            if (reply.status() != 200 || Integer.parseInt(reply.body()) < floor) {
+                failures.add(node.name + " gave " + reply.status() + " " + reply.body() + " for " + path
                         + " after purge " + floor + ": " + status);
             }
         }

@@ -115,7 +115,7 @@ class ConfigSimulationTest {
             } else if (action instanceof Action.Abort abort) {
                 abort.members().forEach(member -> disk(member).candidate = Optional.empty());
                 flying.clear();
-            } else if (action instanceof Action.Reply answer && answer.decided().verdict() == Verdict.ACCEPTED) {
+            } else if (action instanceof Action.Reply reply && reply.decided().verdict() == Verdict.ACCEPTED) {
                 live = mark;
                 acknowledged = mark;
                 fresh = false;

@@ -18,7 +18,7 @@ class ProposalQueueTest {
     /** Revision 5 with document e is live, made from revision 4 with document d. */
     private static final ConfigMark LIVE = new ConfigMark(5, "e", 4, "d", 0, "test");
 
-    private final TestInbox<Decided> answers = TestInbox.create();
+    private final TestInbox<Decided> replies = TestInbox.create();
     private final TestInbox<ConfigAgentMessage> source = TestInbox.create();
     private final ProposalQueue proposals = new ProposalQueue();
 
@@ -46,7 +46,7 @@ class ProposalQueueTest {
     }
 
     @Test
-    void aProposalThatIsRepeatedHasOneTurnAndOneAnswer() {
+    void aProposalThatIsRepeatedHasOneTurnAndOneReply() {
         Propose propose = propose("f", 5);
         proposals.add(propose, 0, LIVE);
         proposals.add(propose.again(1), 1, LIVE);
@@ -56,7 +56,7 @@ class ProposalQueueTest {
         proposals.replyToRunning(new Decided(Verdict.ACCEPTED, 6, 5, "", ""));
         proposals.add(propose.again(1), 3, LIVE);
         assertThat(proposals.first()).as("it was answered").isEmpty();
-        assertThat(answers.getAllReceived()).hasSize(1);
+        assertThat(replies.getAllReceived()).hasSize(1);
     }
 
     /** Their replies have the same addresses as those before, whatever these were about. */
@@ -68,7 +68,7 @@ class ProposalQueueTest {
         TestInbox<ConfigAgentMessage> restarted = TestInbox.create();
 
         proposals.add(
-                new Propose("g", 6, false, false, false, "test", 0, restarted.getRef(), answers.getRef()), 1, LIVE);
+                new Propose("g", 6, false, false, false, "test", 0, restarted.getRef(), replies.getRef()), 1, LIVE);
 
         assertThat(proposals.first()).as("its turn comes").isPresent();
     }
@@ -76,7 +76,7 @@ class ProposalQueueTest {
     @Test
     void nobodyWaitsForEver() {
         proposals.add(
-                new Propose("f", 5, false, false, false, "test", 4_000, source.getRef(), answers.getRef()), 7, LIVE);
+                new Propose("f", 5, false, false, false, "test", 4_000, source.getRef(), replies.getRef()), 7, LIVE);
 
         assertThat(proposals.first().orElseThrow().endNanos()).isEqualTo(4_000_000_007L);
     }
@@ -90,7 +90,7 @@ class ProposalQueueTest {
         }
         all.forEach(propose -> proposals.add(propose, 0, LIVE));
         proposals.add(propose("one too many", 5), 0, LIVE);
-        assertThat(answers.receiveMessage().verdict()).isEqualTo(Verdict.UNAVAILABLE);
+        assertThat(replies.receiveMessage().verdict()).isEqualTo(Verdict.UNAVAILABLE);
         for (Propose propose : all) {
             assertThat(proposals.begin()).isEqualTo(propose);
         }
@@ -98,6 +98,6 @@ class ProposalQueueTest {
     }
 
     private Propose propose(String document, long ifMatch) {
-        return new Propose(document, ifMatch, false, false, false, "test", 0, source.getRef(), answers.getRef());
+        return new Propose(document, ifMatch, false, false, false, "test", 0, source.getRef(), replies.getRef());
     }
 }

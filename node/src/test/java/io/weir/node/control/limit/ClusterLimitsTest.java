@@ -191,15 +191,15 @@ class ClusterLimitsTest {
         try (InProcessCluster cluster = InProcessCluster.of(1, directory)) {
             ClusterLimits alone = ClusterLimits.start(cluster.system(0));
             assertThat(Crowd.await(alone.of(POLICY), bytes("k"))).isEqualTo(Admission.ADMITTED);
-            LimitStatus answer = new LimitStatus();
+            LimitStatus reply = new LimitStatus();
             Limiter limiter = alone.of(policy("two", 0.001, 2, WhenOwnerLost.SHARE));
             assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.ADMITTED);
             assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.ADMITTED);
             assertThat(take(limiter, bytes("k"))).isEqualTo(Admission.DENIED);
             byte[] key = bytes("k");
-            assertThat(limiter.admit(key, 0, 1, System.nanoTime(), answer)).isEqualTo(Admission.DENIED);
-            assertThat(answer.remaining()).isZero();
-            assertThat(answer.resetNanos()).as("a token takes 1000 s").isGreaterThan(900 * SECOND);
+            assertThat(limiter.admit(key, 0, 1, System.nanoTime(), reply)).isEqualTo(Admission.DENIED);
+            assertThat(reply.remaining()).isZero();
+            assertThat(reply.resetNanos()).as("a token takes 1000 s").isGreaterThan(900 * SECOND);
         }
     }
 

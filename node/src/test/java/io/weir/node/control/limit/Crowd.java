@@ -26,9 +26,9 @@ final class Crowd implements AutoCloseable {
     void add(Limiter limiter, String key, long pauseNanos) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         Thread thread = new Thread(() -> {
-            LimitStatus answer = new LimitStatus();
+            LimitStatus reply = new LimitStatus();
             while (!over) {
-                ask(limiter, bytes, answer);
+                ask(limiter, bytes, reply);
                 LockSupport.parkNanos(pauseNanos);
             }
         });
@@ -36,9 +36,9 @@ final class Crowd implements AutoCloseable {
         thread.start();
     }
 
-    private void ask(Limiter limiter, byte[] key, LimitStatus answer) {
+    private void ask(Limiter limiter, byte[] key, LimitStatus reply) {
         long sent = System.nanoTime();
-        Admission admission = limiter.admit(key, 0, key.length, sent, answer);
+        Admission admission = limiter.admit(key, 0, key.length, sent, reply);
         if (admission == Admission.WAIT) {
             admission = await(limiter, key);
         }

@@ -94,10 +94,8 @@ class ClusterTlsTest {
         try (Socket socket = new Socket(InetAddress.getByName("127.0.0.1"), port(node))) {
             socket.setSoTimeout(20_000);
             socket.getOutputStream().write("AKKA\1\0\0\0".getBytes(StandardCharsets.ISO_8859_1));
-            byte[] answer = socket.getInputStream().readNBytes(1);
-            assertThat(answer)
-                    .as("an alert, or the end: never a word of Artery")
-                    .isIn(new byte[] {21}, new byte[0]);
+            byte[] reply = socket.getInputStream().readNBytes(1);
+            assertThat(reply).as("an alert, or the end: never a word of Artery").isIn(new byte[] {21}, new byte[0]);
         }
     }
 

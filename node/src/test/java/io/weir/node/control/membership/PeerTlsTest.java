@@ -55,8 +55,8 @@ class PeerTlsTest {
 
     @Test
     void onlyNodesOfTheClusterGetIn() throws Exception {
-        String answer = "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 5\r\n\r\nhello";
-        try (TestBackend backend = TestBackend.answering(request -> answer);
+        String reply = "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 5\r\n\r\nhello";
+        try (TestBackend backend = TestBackend.answering(request -> reply);
                 CacheCircle circle = new CacheCircle(document(backend), this::tls, "n1", "n2", "n3")) {
             circle.nodes().forEach(node -> {
                 try (WireClient client = node.gateway().client()) {

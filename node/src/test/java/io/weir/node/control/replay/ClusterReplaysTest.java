@@ -141,9 +141,9 @@ final class ClusterReplaysTest {
     }
 
     private static CompletableFuture<Seen> asked(ClusterReplays node, Mark mark) {
-        CompletableFuture<Seen> answer = new CompletableFuture<>();
-        node.check(mark, Runnable::run, answer::complete);
-        return answer;
+        CompletableFuture<Seen> reply = new CompletableFuture<>();
+        node.check(mark, Runnable::run, reply::complete);
+        return reply;
     }
 
     private static Seen answer(CompletableFuture<Seen> asked) {

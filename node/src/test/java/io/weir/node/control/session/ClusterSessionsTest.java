@@ -148,13 +148,13 @@ class ClusterSessionsTest {
 
     /** The owner may still be on its way after a membership change, so a proposal that only echoes is asked again. */
     private static String assign(ClusterSessions node, String key, String proposed, @Nullable String lost) {
-        CompletableFuture<String> answer = new CompletableFuture<>();
+        CompletableFuture<String> reply = new CompletableFuture<>();
         for (int attempt = 0; attempt < 20 && node.cached("u", key) == null || attempt == 0; attempt++) {
-            answer = new CompletableFuture<>();
-            node.assign("u", key, proposed, lost, Runnable::run, answer::complete);
-            answer.orTimeout(10, TimeUnit.SECONDS).join();
+            reply = new CompletableFuture<>();
+            node.assign("u", key, proposed, lost, Runnable::run, reply::complete);
+            reply.orTimeout(10, TimeUnit.SECONDS).join();
         }
-        return answer.join();
+        return reply.join();
     }
 
     private static long count(ClusterSessions node) {

@@ -15,21 +15,21 @@ class RollTest {
     @Test
     void whoJoinsWhileTheOthersAreAskedIsAskedAsWell() {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();
-        CompletableFuture<Map<String, Boolean>> answers = MemberPoll.call(
+        CompletableFuture<Map<String, Boolean>> replies = MemberPoll.call(
                 () -> members,
                 member -> member.equals("b") ? slow : CompletableFuture.completedFuture(!member.equals("late")));
         members.add("late");
-        assertThat(answers).isNotDone();
+        assertThat(replies).isNotDone();
         slow.complete(true);
-        assertThat(answers).isCompletedWithValue(Map.of("a", true, "b", true, "late", false));
+        assertThat(replies).isCompletedWithValue(Map.of("a", true, "b", true, "late", false));
     }
 
     @Test
     void whoHasLeftMeanwhileStillCounts() {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();
-        CompletableFuture<Map<String, Boolean>> answers = MemberPoll.call(() -> members, member -> slow);
+        CompletableFuture<Map<String, Boolean>> replies = MemberPoll.call(() -> members, member -> slow);
         members.remove("b");
         slow.complete(false);
-        assertThat(answers).isCompletedWithValue(Map.of("a", false, "b", false));
+        assertThat(replies).isCompletedWithValue(Map.of("a", false, "b", false));
     }
 }

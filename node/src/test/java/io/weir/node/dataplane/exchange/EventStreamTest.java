@@ -24,8 +24,8 @@ class EventStreamTest {
     })
     void eventsAreKnownByTheirType(String field, boolean events, String why) {
         byte[] head = ("HTTP/1.1 200 OK\r\nServer: x\r\n" + field + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1);
-        ParsedResponse answer = new ParsedResponse();
-        assertThat(answer.parse(head, head.length)).isPositive();
-        assertThat(EventStream.is(answer)).as(why).isEqualTo(events);
+        ParsedResponse response = new ParsedResponse();
+        assertThat(response.parse(head, head.length)).isPositive();
+        assertThat(EventStream.is(response)).as(why).isEqualTo(events);
     }
 }

@@ -138,8 +138,8 @@ final class HeaderListReaderTest {
                 ":status=103|link=</a>; HTTP/1.1 103 $link: </a>$$; an interim one",
                 ":status=599|a=b|a=c; HTTP/1.1 599 $a: b$a: c$$; fields in their order",
             })
-    void isAnAnswer(String fields, String head, String reason) {
-        assertThat(read(fields).answer(out)).as(reason).isTrue();
+    void isAResponse(String fields, String head, String reason) {
+        assertThat(read(fields).response(out)).as(reason).isTrue();
         assertThat(written()).isEqualTo(head);
     }
 
@@ -163,8 +163,8 @@ final class HeaderListReaderTest {
                 ":status=200|A=b; a name with a capital",
                 ":status=200|a=bLFc; a line feed in a value",
             })
-    void isNoAnswer(String fields, String reason) {
-        assertThat(read(fields).answer(out)).as(reason).isFalse();
+    void isNoResponse(String fields, String reason) {
+        assertThat(read(fields).response(out)).as(reason).isFalse();
         assertThat(reader.fault()).isNotNull();
     }
 

@@ -42,9 +42,9 @@ final class HeaderListWriterTest {
                 "HTTP/1.1 200 OK$Set-Cookie: a=B$Set-Cookie: c=D$$; :status=200|set-cookie=a=B|set-cookie=c=D; twice",
                 "HTTP/1.1 200 OK$A:b$C:   d  $E:$$; :status=200|a=b|c=d|e=; space around values",
             })
-    void isTheHeadOfAnAnswer(String head, String fields, String reason) {
-        assertThat(shown(writer.answer(lines(head)))).as(reason).isEqualTo(fields);
-        assertThat(shown(writer.answer(lines(head)))).as("again, remembered").isEqualTo(fields);
+    void isTheHeadOfAResponse(String head, String fields, String reason) {
+        assertThat(shown(writer.response(lines(head)))).as(reason).isEqualTo(fields);
+        assertThat(shown(writer.response(lines(head)))).as("again, remembered").isEqualTo(fields);
     }
 
     @ParameterizedTest(name = "{2}")
@@ -83,7 +83,7 @@ final class HeaderListWriterTest {
             for (int length = random.nextInt(4); length > 0; length--) {
                 value.append(letters.charAt(random.nextInt(letters.length())));
             }
-            Http2Headers fields = writer.answer(lines("HTTP/1.1 200 $N" + value.substring(1) + ": " + value + "$$"));
+            Http2Headers fields = writer.response(lines("HTTP/1.1 200 $N" + value.substring(1) + ": " + value + "$$"));
             assertThat(fields.get("n" + lower(value.substring(1))))
                     .as("seed %d", seed)
                     .hasToString(value.toString());

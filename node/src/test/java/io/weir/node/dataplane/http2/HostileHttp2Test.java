@@ -367,9 +367,9 @@ class HostileHttp2Test {
             byte[] indexed = new byte[15_000];
             Arrays.fill(indexed, (byte) 0xbe); // the first of the table
             client.frame(Frame.HEADERS, Frame.END_HEADERS | Frame.END_STREAM, stream, indexed);
-            FrameClient.Answer answer = client.answer(stream);
-            assertThat(answer.status()).isEqualTo(431);
-            assertThat(answer.problem()).isEqualTo("head-too-large");
+            FrameClient.Response response = client.answer(stream);
+            assertThat(response.status()).isEqualTo(431);
+            assertThat(response.problem()).isEqualTo("head-too-large");
             assertThat(client.answer(client.get("/")).status())
                     .as("the connection is still good")
                     .isEqualTo(200);
@@ -379,9 +379,9 @@ class HostileHttp2Test {
     @Test
     void aHeadThatIsTooLargeIsAnsweredAsWithHttp1() {
         try (FrameClient client = client()) {
-            FrameClient.Answer answer = client.answer(client.get("/", "a", "x".repeat(40_000)));
-            assertThat(answer.status()).isEqualTo(431);
-            assertThat(answer.problem()).isEqualTo("head-too-large");
+            FrameClient.Response response = client.answer(client.get("/", "a", "x".repeat(40_000)));
+            assertThat(response.status()).isEqualTo(431);
+            assertThat(response.problem()).isEqualTo("head-too-large");
             assertThat(client.answer(client.get("/")).status()).isEqualTo(200);
         }
     }

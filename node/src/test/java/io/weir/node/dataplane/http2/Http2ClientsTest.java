@@ -34,16 +34,16 @@ class Http2ClientsTest {
     }
 
     @Test
-    void aRequestGoesToABackendAndItsAnswerComesBack() {
+    void aRequestGoesToABackendAndItsResponseComesBack() {
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer answer = client.answer(client.get("/a?b=c", "x-y", "z"));
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.body()).isEqualTo("hello");
-            assertThat(answer.head().field("content-length")).contains("5");
-            assertThat(answer.head().field("connection")).isEmpty();
-            assertThat(answer.head().field("date")).isPresent();
+            FrameClient.Response response = client.answer(client.get("/a?b=c", "x-y", "z"));
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo("hello");
+            assertThat(response.head().field("content-length")).contains("5");
+            assertThat(response.head().field("connection")).isEmpty();
+            assertThat(response.head().field("date")).isPresent();
             WireMessage request = backend.request();
             assertThat(request.start()).isEqualTo("GET /a?b=c HTTP/1.1");
             assertThat(request.values("host")).containsExactly("example.com");
@@ -89,9 +89,9 @@ class Http2ClientsTest {
                         HttpResponse.BodyHandlers.ofString()));
             }
             for (int i = 0; i < all.size(); i++) {
-                HttpResponse<String> answer = all.get(i).get();
-                assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
-                assertThat(answer.body()).isEqualTo("you said " + "x".repeat(i * 1000));
+                HttpResponse<String> response = all.get(i).get();
+                assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+                assertThat(response.body()).isEqualTo("you said " + "x".repeat(i * 1000));
             }
             assertThat(gateway.connections()).isEqualTo(1);
         }

@@ -107,7 +107,7 @@ class Http2PoliciesTest {
     }
 
     @Test
-    void anAnswerWithMoreFieldsThanAFrameHoldsIsWhole() {
+    void aResponseWithMoreFieldsThanAFrameHoldsIsWhole() {
         StringBuilder head = new StringBuilder("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n");
         for (int i = 0; i < 20; i++) {
             head.append("x-")
@@ -120,9 +120,9 @@ class Http2PoliciesTest {
                 TestGateway gateway = TestGateway.start(
                         Documents.to(backend).listener("protocols: [h2c]").toString());
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer answer = client.answer(client.get("/"));
-            assertThat(answer.body()).isEqualTo("ok");
-            assertThat(answer.head().field("x-19")).contains("\"<>|^".repeat(240));
+            FrameClient.Response response = client.answer(client.get("/"));
+            assertThat(response.body()).isEqualTo("ok");
+            assertThat(response.head().field("x-19")).contains("\"<>|^".repeat(240));
         }
     }
 
@@ -139,10 +139,10 @@ class Http2PoliciesTest {
                                 .more("policies: [{ name: p, rate-limit: { rate: 2/h, key: address } }]")
                                 .toString());
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer answer = client.answer(client.get("/"));
-            assertThat(answer.status()).isEqualTo(429);
-            assertThat(answer.problem()).isEqualTo("rate-limited");
-            assertThat(answer.head().field("retry-after")).isPresent();
+            FrameClient.Response response = client.answer(client.get("/"));
+            assertThat(response.status()).isEqualTo(429);
+            assertThat(response.problem()).isEqualTo("rate-limited");
+            assertThat(response.head().field("retry-after")).isPresent();
             int sending = client.request("POST", "/", false);
             assertThat(client.answer(sending).status()).isEqualTo(429);
             assertThat(client.resetOf(sending)).isEqualTo(Http2Code.NO_ERROR);
@@ -157,16 +157,16 @@ class Http2PoliciesTest {
                 TestGateway gateway = gateway(
                         backend, "{ name: p, cors: { origins: [\"https://a.example\"], methods: [PUT] } }", "");
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer preflight = client.answer(client.request(
+            FrameClient.Response preflight = client.answer(client.request(
                     "OPTIONS", "/", true, "origin", "https://a.example", "access-control-request-method", "PUT"));
             assertThat(preflight.status()).isEqualTo(204);
             assertThat(preflight.head().field("access-control-allow-origin")).contains("https://a.example");
             assertThat(preflight.head().field("access-control-allow-methods")).isPresent();
             assertThat(preflight.body()).isEmpty();
             assertThat(backend.requests()).isEmpty();
-            FrameClient.Answer good = client.answer(client.get("/", "origin", "https://a.example"));
+            FrameClient.Response good = client.answer(client.get("/", "origin", "https://a.example"));
             assertThat(good.head().field("access-control-allow-origin")).contains("https://a.example");
-            FrameClient.Answer bad = client.answer(client.get("/", "origin", "https://b.example"));
+            FrameClient.Response bad = client.answer(client.get("/", "origin", "https://b.example"));
             assertThat(bad.head().field("access-control-allow-origin")).isEmpty();
         }
     }
@@ -181,9 +181,9 @@ class Http2PoliciesTest {
                         certificates.ports(TlsEngine.best(), TicketKeys.NODE_LOCAL),
                         Documents.to(backend).tls("", "example-com").toString());
                 FrameClient client = FrameClient.secure(gateway.address("public"), ca.trusting(), "localhost")) {
-            FrameClient.Answer answer = client.answer(client.get("/"));
-            assertThat(answer.status()).as("example.com").isEqualTo(421);
-            assertThat(answer.problem()).isEqualTo("misdirected-request");
+            FrameClient.Response response = client.answer(client.get("/"));
+            assertThat(response.status()).as("example.com").isEqualTo(421);
+            assertThat(response.problem()).isEqualTo("misdirected-request");
             int good = client.nextStream();
             client.headers(good, true, ":method", "GET", ":scheme", "https", ":path", "/", ":authority", "localhost");
             assertThat(client.answer(good).status()).isEqualTo(200);

@@ -61,12 +61,12 @@ class Http2StreamsTest {
             HTTP/1.1 204 No Content$$                                              | ''  | no content
             HTTP/1.1 304 Not Modified$Content-Length: 3$$                          | ''  | not modified
             """)
-    void bodiesOfAnswersAreDataWhateverTheirFraming(String answer, String body, String reason) {
-        try (TestBackend backend = TestBackend.answering(request -> answer.replace("$", "\r\n"));
+    void bodiesOfAnswersAreDataWhateverTheirFraming(String response, String body, String reason) {
+        try (TestBackend backend = TestBackend.answering(request -> response.replace("$", "\r\n"));
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
             for (int i = 0; i < 3; i++) {
-                FrameClient.Answer seen = client.answer(client.get("/"));
+                FrameClient.Response seen = client.answer(client.get("/"));
                 assertThat(seen.body()).as(reason).isEqualTo(body);
                 assertThat(seen.isWhole()).isTrue();
                 assertThat(seen.head().field("transfer-encoding")).isEmpty();
@@ -76,14 +76,14 @@ class Http2StreamsTest {
     }
 
     @Test
-    void anAnswerThatEndsWithItsConnectionIsWhole() {
+    void aResponseThatEndsWithItsConnectionIsWhole() {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();
                     connection.write("HTTP/1.1 200 OK\r\n\r\nabc");
                 });
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer seen = client.answer(client.get("/"));
+            FrameClient.Response seen = client.answer(client.get("/"));
             assertThat(seen.body()).isEqualTo("abc");
             assertThat(seen.isWhole()).isTrue();
         }
@@ -91,22 +91,22 @@ class Http2StreamsTest {
 
     @Test
     void trailersBehindChunksAreTrailers() {
-        String answer = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX-Sum: 7\r\n\r\n";
-        try (TestBackend backend = TestBackend.answering(request -> answer);
+        String response = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX-Sum: 7\r\n\r\n";
+        try (TestBackend backend = TestBackend.answering(request -> response);
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer seen = client.answer(client.get("/"));
+            FrameClient.Response seen = client.answer(client.get("/"));
             assertThat(seen.body()).isEqualTo("abc");
             assertThat(seen.trailers().field("x-sum")).contains("7");
         }
     }
 
     @Test
-    void theAnswerToHeadHasNoBody() {
+    void theResponseToHeadHasNoBody() {
         try (TestBackend backend = TestBackend.answering(request -> "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n");
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer seen = client.answer(client.request("HEAD", "/", true));
+            FrameClient.Response seen = client.answer(client.request("HEAD", "/", true));
             assertThat(seen.head().field("content-length")).contains("5");
             assertThat(seen.body()).isEmpty();
             assertThat(seen.head().isEnd()).isTrue();
@@ -114,12 +114,12 @@ class Http2StreamsTest {
     }
 
     @Test
-    void interimAnswersComeBeforeTheAnswer() {
-        String answer = "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + TestBackend.ok("x");
-        try (TestBackend backend = TestBackend.answering(request -> answer);
+    void interimAnswersComeBeforeTheResponse() {
+        String response = "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + TestBackend.ok("x");
+        try (TestBackend backend = TestBackend.answering(request -> response);
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer seen = client.answer(client.get("/"));
+            FrameClient.Response seen = client.answer(client.get("/"));
             assertThat(seen.heads().get(0).field(":status")).contains("103");
             assertThat(seen.heads().get(0).field("link")).contains("</a>");
             assertThat(seen.status()).isEqualTo(200);
@@ -218,7 +218,7 @@ class Http2StreamsTest {
     }
 
     @EveryTransport
-    void anAnswerThatIsNotReadStaysWithItsBackend(Transport transport) {
+    void aResponseThatIsNotReadStaysWithItsBackend(Transport transport) {
         int size = 50_000_000;
         AtomicLong written = new AtomicLong();
         String block = "x".repeat(100_000);
@@ -302,7 +302,7 @@ class Http2StreamsTest {
     }
 
     @Test
-    void aBackendThatBreaksOffAnAnswerResetsItsStreamAlone() {
+    void aBackendThatBreaksOffAResponseResetsItsStreamAlone() {
         try (TestBackend backend = TestBackend.playing(connection -> {
                     WireMessage request = connection.request();
                     if (request.start().contains("/broken")) {
@@ -329,9 +329,9 @@ class Http2StreamsTest {
                         .toString());
                 FrameClient client = client(gateway)) {
             int stream = client.request("POST", "/", false, "content-length", "1000000");
-            FrameClient.Answer answer = client.answer(stream);
-            assertThat(answer.status()).isEqualTo(413);
-            assertThat(answer.problem()).isEqualTo("body-too-large");
+            FrameClient.Response response = client.answer(stream);
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.problem()).isEqualTo("body-too-large");
             assertThat(client.resetOf(stream)).isEqualTo(Http2Code.NO_ERROR);
             client.data(stream, false, "on its way already").data(stream, true, "and its end");
             assertThat(client.answer(client.get("/")).status()).isEqualTo(200);
@@ -351,11 +351,11 @@ class Http2StreamsTest {
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = gateway(backend);
                 FrameClient client = client(gateway)) {
-            FrameClient.Answer answer = client.answer(client.request(method, path, true));
+            FrameClient.Response response = client.answer(client.request(method, path, true));
             if (status == 0) {
-                assertThat(answer.resetCode()).as(reason).isEqualTo(Http2Code.PROTOCOL_ERROR);
+                assertThat(response.resetCode()).as(reason).isEqualTo(Http2Code.PROTOCOL_ERROR);
             } else {
-                assertThat(answer.status()).as(reason).isEqualTo(status);
+                assertThat(response.status()).as(reason).isEqualTo(status);
             }
             assertThat(client.answer(client.get("/")).status()).isEqualTo(200);
         }

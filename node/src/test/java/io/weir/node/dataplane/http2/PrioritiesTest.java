@@ -74,7 +74,7 @@ class PrioritiesTest {
     }
 
     @Test
-    void theMoreUrgentAnswerComesFirst() {
+    void theMoreUrgentResponseComesFirst() {
         try (TestBackend backend = TestBackend.answering(request -> answer(request.start()));
                 TestGateway gateway = TestGateway.start(
                         Documents.to(backend).listener("protocols: [h2c]").toString());
@@ -88,7 +88,7 @@ class PrioritiesTest {
     }
 
     @Test
-    void anUrgencyCanChangeWhileTheAnswerWaits() {
+    void anUrgencyCanChangeWhileTheResponseWaits() {
         try (TestBackend backend = TestBackend.answering(request -> answer(request.start()));
                 TestGateway gateway = TestGateway.start(
                         Documents.to(backend).listener("protocols: [h2c]").toString());

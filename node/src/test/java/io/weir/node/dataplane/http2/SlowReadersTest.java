@@ -28,7 +28,7 @@ class SlowReadersTest {
     }
 
     @Test
-    void eachStreamHoldsABoundedPartOfItsAnswer() {
+    void eachStreamHoldsABoundedPartOfItsResponse() {
         byte[] part = new byte[50_000];
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();

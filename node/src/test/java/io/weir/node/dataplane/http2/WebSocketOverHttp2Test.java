@@ -110,10 +110,10 @@ final class WebSocketOverHttp2Test {
             client.data(stream, false, Frames.maskedText("hello"));
             assertThat(frame(client, stream, 0).text()).isEqualTo("hello");
             client.data(stream, true, Frames.masked(Frames.CLOSE, Frames.code(1000)));
-            FrameClient.Answer answer = client.answer(stream);
-            assertThat(answer.isWhole()).isTrue();
-            assertThat(answer.resetCode()).isNull();
-            assertThat(answer.body()).endsWith(Frames.plain(Frames.CLOSE, Frames.code(1000)));
+            FrameClient.Response response = client.answer(stream);
+            assertThat(response.isWhole()).isTrue();
+            assertThat(response.resetCode()).isNull();
+            assertThat(response.body()).endsWith(Frames.plain(Frames.CLOSE, Frames.code(1000)));
             allIsOver(gateway, backend);
             client.sync(); // the connection is still good
         }
@@ -148,10 +148,10 @@ final class WebSocketOverHttp2Test {
                 FrameClient client = client(gateway)) {
             int stream = client.nextStream();
             client.headers(stream, false, fields);
-            FrameClient.Answer answer = client.answer(stream);
-            String got = answer.heads().isEmpty()
-                    ? String.valueOf(answer.resetCode())
-                    : answer.status() + " " + answer.problem();
+            FrameClient.Response response = client.answer(stream);
+            String got = response.heads().isEmpty()
+                    ? String.valueOf(response.resetCode())
+                    : response.status() + " " + response.problem();
             assertThat(got).as(why).isEqualTo(expected);
             assertThat(backend.requests()).isEmpty();
             assertThat(client.answer(client.get("/")).body()).isEqualTo("ok");
@@ -200,8 +200,8 @@ final class WebSocketOverHttp2Test {
                 FrameClient client = client(gateway)) {
             int stream = connect(client, "sec-websocket-version", "13");
             client.data(stream, false, Frames.maskedText("early"));
-            FrameClient.Answer answer = client.answer(stream);
-            assertThat(answer.status() + answer.body()).isEqualTo("403no");
+            FrameClient.Response response = client.answer(stream);
+            assertThat(response.status() + response.body()).isEqualTo("403no");
             assertThat(backend.request().body()).isEmpty();
             Await.until(() -> "recorded", () -> gateway.ended().size() == 1);
             assertThat(gateway.inFlight()).isZero();

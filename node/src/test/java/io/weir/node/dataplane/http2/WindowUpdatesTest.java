@@ -20,7 +20,7 @@ class WindowUpdatesTest {
 
     /** As Go's client does: the connection's window and the stream's, for 4 KiB each. */
     @Test
-    void whoeverSaysItForEveryFourKibibytesGetsALargeAnswerWhole() {
+    void whoeverSaysItForEveryFourKibibytesGetsALargeResponseWhole() {
         byte[] part = new byte[PART];
         try (TestBackend backend = TestBackend.playing(connection -> {
                     connection.request();

@@ -90,8 +90,8 @@ final class CertificateRulesTest {
         TestGateway running = Objects.requireNonNull(gateway);
         try (WireClient client = WireClient.secure(running.address("public"), SERVERS.trusting(shown), "example.com")) {
             for (int i = 0; i < 2; i++) {
-                WireMessage answer = client.get(path);
-                assertThat(answer.status()).as(reason).isEqualTo(status);
+                WireMessage response = client.get(path);
+                assertThat(response.status()).as(reason).isEqualTo(status);
             }
         }
     }

@@ -64,8 +64,8 @@ final class ClientIdentityTest {
                 WireClient client =
                         WireClient.secure(gateway.address("public"), SERVERS.trusting(shown), "example.com")) {
             for (int i = 0; i < 2; i++) {
-                WireMessage answer = client.get("/", "X-Consumer-Name: robot\r\n");
-                assertThat(answer.status()).as(reason).isEqualTo(status);
+                WireMessage response = client.get("/", "X-Consumer-Name: robot\r\n");
+                assertThat(response.status()).as(reason).isEqualTo(status);
             }
             assertThat(backend.requests()).hasSize(status == 200 ? 2 : 0);
             for (WireMessage request : backend.requests()) {

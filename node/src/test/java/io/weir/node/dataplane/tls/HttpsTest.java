@@ -86,10 +86,10 @@ class HttpsTest {
                 TestGateway gateway = gateway(TlsEngine.best(), Documents.to(backend));
                 WireClient client = client(gateway)) {
             client.send("GET / HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
-            WireMessage answer = client.answer();
-            assertThat(answer.status()).as(why).isEqualTo(status);
+            WireMessage response = client.answer();
+            assertThat(response.status()).as(why).isEqualTo(status);
             if (status == 421) {
-                assertThat(answer.problem()).isEqualTo("misdirected-request");
+                assertThat(response.problem()).isEqualTo("misdirected-request");
             }
             assertThat(client.get("/").status())
                     .as("the connection is still good")
@@ -103,9 +103,9 @@ class HttpsTest {
                 TestGateway gateway = gateway(TlsEngine.best(), Documents.to(backend));
                 Logged logged = Logged.of("io")) {
             try (WireClient client = gateway.client()) {
-                WireMessage answer = client.get("/");
-                assertThat(answer.status()).isEqualTo(400);
-                assertThat(answer.body()).contains("use https");
+                WireMessage response = client.get("/");
+                assertThat(response.status()).isEqualTo(400);
+                assertThat(response.body()).contains("use https");
                 assertThat(client.isAtItsEnd()).isTrue();
             }
             try (WireClient client = gateway.client()) {

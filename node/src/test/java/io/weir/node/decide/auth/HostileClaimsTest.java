@@ -48,10 +48,10 @@ final class HostileClaimsTest {
     }
 
     @Test
-    void whateverATokenSaysRulesAnswer() {
+    void whateverATokenSaysRulesResponse() {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        Set<Ternary> answers = EnumSet.noneOf(Ternary.class);
+        Set<Ternary> responses = EnumSet.noneOf(Ternary.class);
         for (int i = 0; i < 5_000; i++) {
             Map<String, Object> claims = map(random, 3);
             TestSubject subject = new TestSubject(true, Set.of(), Set.of(), claims, "acme", "", "GET", null);
@@ -60,10 +60,10 @@ final class HostileClaimsTest {
                 assertThat(rule[1].decide(subject))
                         .as("%s, seed %s", claims, seed)
                         .isEqualTo(truth.negated());
-                answers.add(truth);
+                responses.add(truth);
             }
         }
-        assertThat(answers).as("each of them").containsExactly(Ternary.values());
+        assertThat(responses).as("each of them").containsExactly(Ternary.values());
     }
 
     private static Map<String, Object> map(Random random, int depth) {

@@ -43,7 +43,7 @@ final class Fixture {
         for (NodeLeases node : nodes) {
             Ping ping = owner.ping(node.membership().self, now);
             Optional<Pong> pong = node.ping(ping, now);
-            pong.ifPresent(answer -> owner.onPong(answer, now));
+            pong.ifPresent(reply -> owner.onPong(reply, now));
         }
         owner.advance(now);
     }

@@ -45,10 +45,10 @@ final class RetryRulesTest {
             int failed,
             boolean sent,
             boolean replayable,
-            boolean answerBegun,
+            boolean responseBegun,
             RetryDecision expected,
             String reason) {
-        assertThat(ALL.afterFailure(failure, method, failed, sent, replayable, answerBegun))
+        assertThat(ALL.afterFailure(failure, method, failed, sent, replayable, responseBegun))
                 .as(reason)
                 .isEqualTo(expected);
     }
@@ -64,7 +64,7 @@ final class RetryRulesTest {
         "999, GET,  1, true,  NOT_CONFIGURED,   what a backend may send but nobody can list",
         "0,   GET,  1, true,  NOT_CONFIGURED,   no status",
     })
-    void anAnswer(int status, Method method, int failed, boolean replayable, RetryDecision expected, String reason) {
+    void aResponse(int status, Method method, int failed, boolean replayable, RetryDecision expected, String reason) {
         assertThat(ALL.afterStatus(status, method, failed, replayable))
                 .as(reason)
                 .isEqualTo(expected);

@@ -21,7 +21,7 @@ final class LeafTest {
     private static final String[] METHODS = {"GET", "POST", "PURGE"};
 
     @Test
-    void anIndexAnswersWhatLookingAtEachWouldAnswer() {
+    void anIndexAnswersWhatLookingAtEachWouldResponse() {
         for (long seed = 0; seed < 5_000; seed++) {
             Random random = new Random(seed);
             List<RouteCandidate> candidates = new ArrayList<>();

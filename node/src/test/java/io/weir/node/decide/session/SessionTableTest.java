@@ -71,18 +71,18 @@ class SessionTableTest {
     void nodesThatFollowTheTableNeverDisagree() {
         Random random = new Random(7);
         SessionTable shared = new SessionTable(1_000);
-        Map<String, String> lastAnswer = new HashMap<>();
+        Map<String, String> lastResponse = new HashMap<>();
         for (int step = 0; step < 20_000; step++) {
             String key = "k" + random.nextInt(20);
-            String held = lastAnswer.get(key);
+            String held = lastResponse.get(key);
             String lost = held != null && random.nextInt(10) == 0 ? held : null;
-            String answer = shared.propose(
+            String response = shared.propose(
                             new SessionKey("u", key), "e" + random.nextInt(4), lost, Long.MAX_VALUE / 2, step)
                     .endpoint();
             if (held != null && lost == null) {
-                assertThat(answer).as("step %d", step).isEqualTo(held);
+                assertThat(response).as("step %d", step).isEqualTo(held);
             }
-            lastAnswer.put(key, answer);
+            lastResponse.put(key, response);
         }
     }
 }

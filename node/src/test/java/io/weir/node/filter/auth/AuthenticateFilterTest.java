@@ -63,7 +63,7 @@ final class AuthenticateFilterTest {
         TestExchange exchange = TestExchange.of("GET " + target + " HTTP/1.1\r\n" + field);
         Outcome outcome = filter.onRequest(exchange);
         if (expected.equals("nobody")) {
-            assertThat(outcome).as(reason).isEqualTo(Outcome.ANSWERED);
+            assertThat(outcome).as(reason).isEqualTo(Outcome.RESPONDED);
             assertThat(Objects.requireNonNull(exchange.denied()).status()).isEqualTo(401);
             assertThat(exchange.responseFields).containsExactly("WWW-Authenticate: ApiKey realm=\"weir\"");
             assertThat(exchange.consumer()).isNull();
@@ -95,7 +95,7 @@ final class AuthenticateFilterTest {
     void aKeyOfAnyLengthIsAnswered() {
         for (int length : List.of(ConsumerIndex.MAX_KEY_LENGTH, ConsumerIndex.MAX_KEY_LENGTH + 1, 60_000)) {
             String head = "GET /a?api-key=" + "k".repeat(length) + " HTTP/1.1\r\nX-Api-Key: " + "k".repeat(length);
-            assertThat(filter.onRequest(TestExchange.of(head))).isEqualTo(Outcome.ANSWERED);
+            assertThat(filter.onRequest(TestExchange.of(head))).isEqualTo(Outcome.RESPONDED);
         }
     }
 

@@ -52,7 +52,7 @@ final class AuthorizeFilterTest {
     }
 
     private static String refusal(AuthorizeFilter filter, TestExchange exchange) {
-        assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.ANSWERED);
+        assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.RESPONDED);
         return Objects.requireNonNull(exchange.denied()).type();
     }
 
@@ -70,7 +70,7 @@ final class AuthorizeFilterTest {
         assertThat(filter(AccessRule.groups(List.of(groups.split(" ", -1)))).onRequest(exchange))
                 .as(reason)
                 .isEqualTo(expected);
-        assertThat(exchange.denied() != null).isEqualTo(expected == Outcome.ANSWERED);
+        assertThat(exchange.denied() != null).isEqualTo(expected == Outcome.RESPONDED);
     }
 
     @ParameterizedTest(name = "{0} in {1}: {2}")

@@ -158,9 +158,9 @@ final class FailedLoginLimiterTest {
         public Limiter of(Policy.RateLimit policy) {
             return new Limiter() {
                 @Override
-                public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus answer) {
+                public Admission admit(byte[] key, int start, int end, long nowNanos, LimitStatus response) {
                     String bucket = policy.name() + HexFormat.of().formatHex(Arrays.copyOfRange(key, start, end));
-                    answer.set(0, Duration.ofMinutes(1).toNanos());
+                    response.set(0, Duration.ofMinutes(1).toNanos());
                     return taken.merge(bucket, 1L, Long::sum) <= policy.burst() ? Admission.ADMITTED : Admission.DENIED;
                 }
 

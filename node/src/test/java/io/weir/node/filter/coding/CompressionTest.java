@@ -30,13 +30,13 @@ final class CompressionTest {
     private static final String STREAM = "HTTP/1.1 200 OK\r\n"
             + WireMessage.lines("Content-Type: text/event-stream", "Transfer-Encoding: chunked", "");
 
-    private final AtomicReference<String> answer = new AtomicReference<>("");
+    private final AtomicReference<String> response = new AtomicReference<>("");
     private TestBackend backend;
     private TestGateway gateway;
 
     @BeforeAll
     void start() {
-        backend = TestBackend.answering(request -> answer.get());
+        backend = TestBackend.answering(request -> response.get());
         gateway = TestGateway.single(document(backend, "{}"));
     }
 
@@ -54,7 +54,7 @@ final class CompressionTest {
     }
 
     private WireMessage get(String accepted, String body, String... fields) {
-        answer.set("HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n"
+        response.set("HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n"
                 + (fields.length == 0 ? "" : WireMessage.lines(fields)) + "\r\n" + body);
         try (WireClient client = gateway.client()) {
             return client.get("/", "Accept-Encoding: " + accepted + "\r\n");
@@ -63,7 +63,7 @@ final class CompressionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gzip", "br", "zstd"})
-    void anAnswerIsCompressedAsTheClientLikesItBest(String coding) {
+    void aResponseIsCompressedAsTheClientLikesItBest(String coding) {
         WireMessage got = get(coding, TEXT, "Content-Type: application/json", "ETag: \"abc\"", "Accept-Ranges: bytes");
         assertThat(got.field("Content-Encoding")).contains(coding);
         assertThat(got.field("Vary")).contains("Accept-Encoding");
@@ -75,7 +75,7 @@ final class CompressionTest {
     }
 
     @Test
-    void aFixedAnswerIsCompressedAndSoIsWhatMetricsSee() {
+    void aFixedResponseIsCompressedAndSoIsWhatMetricsSee() {
         String route =
                 """
                   - { name: fixed, match: { path: /fixed }, policies: [small], respond: { status: 404, content-type: application/json, body: '%s' } }
@@ -143,7 +143,7 @@ final class CompressionTest {
     }
 
     @Test
-    void aSmallAnswerIsLeftAlone() {
+    void aSmallResponseIsLeftAlone() {
         WireMessage got = get("gzip", "x".repeat(1023), "Content-Type: text/plain");
         assertThat(got.field("Content-Encoding")).isEmpty();
         assertThat(get("gzip", "x".repeat(1024), "Content-Type: text/plain").field("Content-Encoding"))
@@ -151,8 +151,8 @@ final class CompressionTest {
     }
 
     @Test
-    void anAnswerToHeadHasTheHeadOfTheOneToGet() {
-        answer.set("HTTP/1.1 200 OK\r\nContent-Length: 5000\r\nContent-Type: text/html\r\nETag: \"a\"\r\n\r\n");
+    void aResponseToHeadHasTheHeadOfTheOneToGet() {
+        response.set("HTTP/1.1 200 OK\r\nContent-Length: 5000\r\nContent-Type: text/html\r\nETag: \"a\"\r\n\r\n");
         try (WireClient client = gateway.client()) {
             for (int i = 0; i < 2; i++) {
                 WireMessage head = client.send("HEAD / HTTP/1.1\r\nHost: a\r\nAccept-Encoding: br\r\n\r\n")
@@ -165,8 +165,8 @@ final class CompressionTest {
     }
 
     @Test
-    void a304FitsTheAnswerThatItConfirms() {
-        answer.set("HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\n\r\n");
+    void a304FitsTheResponseThatItConfirms() {
+        response.set("HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\n\r\n");
         try (WireClient client = gateway.client()) {
             for (int i = 0; i < 2; i++) {
                 WireMessage got = client.get("/", "Accept-Encoding: br\r\nIf-None-Match: W/\"a\"\r\n");
@@ -179,8 +179,8 @@ final class CompressionTest {
     }
 
     @Test
-    void aPartOfAnAnswerIsLeftAlone() {
-        answer.set("HTTP/1.1 206 Partial Content\r\nContent-Type: text/plain\r\nContent-Range: bytes 0-1999/9000\r\n"
+    void aPartOfAResponseIsLeftAlone() {
+        response.set("HTTP/1.1 206 Partial Content\r\nContent-Type: text/plain\r\nContent-Range: bytes 0-1999/9000\r\n"
                 + "Content-Length: 2000\r\nETag: \"a\"\r\n\r\n" + "x".repeat(2000));
         try (WireClient client = gateway.client()) {
             WireMessage got = client.get("/", "Accept-Encoding: gzip\r\nRange: bytes=0-1999\r\n");
@@ -202,7 +202,7 @@ final class CompressionTest {
             })
     void whatTheClientKnowsByAWeakTagIsFoundByItsStrongOne(String sent, String arrives) {
         assertThat(CompressFilter.strong(sent)).isEqualTo(arrives);
-        answer.set(TestBackend.ok("x"));
+        response.set(TestBackend.ok("x"));
         int before = backend.requests().size();
         try (WireClient client = gateway.client()) {
             client.send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\nIf-Match: " + sent + "\r\n\r\n")

@@ -99,7 +99,7 @@ final class CompressionUnderStressTest {
                 assertThat(value(one.head(stream), "content-encoding")).isEqualTo("gzip");
             }
             int stream = many.get("/", "accept-encoding", "gzip");
-            FrameClient.Answer plain = many.bytes(stream, 5);
+            FrameClient.Response plain = many.bytes(stream, 5);
             assertThat(value(plain, "content-encoding")).isEmpty();
             assertThat(value(plain, "vary")).isEqualTo("Accept-Encoding");
             assertThat(plain.body()).isEqualTo("hello");
@@ -108,8 +108,8 @@ final class CompressionUnderStressTest {
         }
     }
 
-    private static String value(FrameClient.Answer answer, String name) {
-        return answer.head().fields().stream()
+    private static String value(FrameClient.Response response, String name) {
+        return response.head().fields().stream()
                 .filter(field -> field.getKey().equals(name))
                 .map(Map.Entry::getValue)
                 .findFirst()

@@ -143,7 +143,7 @@ final class ContentDecoderTest {
 
     @ParameterizedTest
     @EnumSource(ContentCoding.class)
-    void whateverIsSentEndsWithAnAnswer(ContentCoding coding) {
+    void whateverIsSentEndsWithAResponse(ContentCoding coding) {
         for (long seed = 0; seed < 400; seed++) {
             Random random = new Random(seed);
             byte[] bytes = Packed.of(coding, some(random));

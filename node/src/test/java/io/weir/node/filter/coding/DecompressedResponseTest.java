@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class DecompressedResponseTest {
     private static final int MAX = 100_000;
 
-    private final AtomicReference<String> answer = new AtomicReference<>("");
+    private final AtomicReference<String> response = new AtomicReference<>("");
     private TestBackend backend;
     private TestGateway gateway;
 
@@ -41,17 +41,17 @@ final class DecompressedResponseTest {
         private String head = "";
 
         @Override
-        public void onHead(ParsedResponse answer, Answer to) {
-            head = new String(ResponseHeaderLines.of(answer).onBodyReplaced().bytes(), StandardCharsets.ISO_8859_1);
+        public void onHead(ParsedResponse response, Response to) {
+            head = new String(ResponseHeaderLines.of(response).onBodyReplaced().bytes(), StandardCharsets.ISO_8859_1);
         }
 
         @Override
-        public void onData(byte[] data, Answer to) {
+        public void onData(byte[] data, Response to) {
             all.writeBytes(data);
         }
 
         @Override
-        public void onEnd(byte[] trailers, Answer to) {
+        public void onEnd(byte[] trailers, Response to) {
             to.head(200, head.getBytes(StandardCharsets.ISO_8859_1));
             to.body(("" + all.size()).getBytes(StandardCharsets.US_ASCII));
             to.end();
@@ -60,7 +60,7 @@ final class DecompressedResponseTest {
 
     @BeforeAll
     void start() {
-        backend = TestBackend.answering(request -> answer.get());
+        backend = TestBackend.answering(request -> response.get());
         gateway = TestGateway.filtering(
                 exchange -> {
                     exchange.response().translate(Length::new);
@@ -78,7 +78,7 @@ final class DecompressedResponseTest {
     }
 
     private WireMessage get(String coding, byte[] body) {
-        answer.set("HTTP/1.1 200 OK\r\nETag: \"a\"\r\nContent-Encoding: " + coding + "\r\nContent-Length: "
+        response.set("HTTP/1.1 200 OK\r\nETag: \"a\"\r\nContent-Encoding: " + coding + "\r\nContent-Length: "
                 + body.length + "\r\n\r\n" + new String(body, StandardCharsets.ISO_8859_1));
         try (WireClient client = gateway.client()) {
             return client.get("/", "Accept-Encoding: gzip, br\r\n");

@@ -90,13 +90,13 @@ final class DecompressionTest {
         byte[] packed = Packed.of(ContentCoding.BROTLI, Packed.of(ContentCoding.GZIP, plain));
         int before = backend.requests().size();
         try (WireClient client = gateway.client()) {
-            WireMessage answer = client.send(
+            WireMessage response = client.send(
                             "POST / HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Encoding: x-gzip\r\n"
                                     + "Content-Encoding: identity, BR\r\nTransfer-Encoding: chunked\r\n\r\n"
                                     + Integer.toHexString(packed.length) + "\r\n"
                                     + new String(packed, StandardCharsets.ISO_8859_1) + "\r\n0\r\n\r\n")
                     .answer();
-            assertThat(answer.body()).isEqualTo("taken");
+            assertThat(response.body()).isEqualTo("taken");
         }
         assertThat(backend.requests().get(before).body()).isEqualTo(new String(plain, StandardCharsets.US_ASCII));
         assertThat(backend.requests().get(before).values("Transfer-Encoding")).isEmpty();
@@ -115,12 +115,12 @@ final class DecompressionTest {
                 "deflate                | 400 | malformed-coding       | it is no deflate",
             })
     void whatCannotBeDecodedIsRefused(String codings, int status, String problem, String why) {
-        WireMessage answer =
+        WireMessage response =
                 post("Content-Encoding: " + codings + "\r\n", "[1,2,3]".getBytes(StandardCharsets.US_ASCII));
-        assertThat(answer.status()).as(why).isEqualTo(status);
-        assertThat(answer.problem()).isEqualTo(problem);
+        assertThat(response.status()).as(why).isEqualTo(status);
+        assertThat(response.problem()).isEqualTo(problem);
         if (status == 415) {
-            assertThat(answer.field("Accept-Encoding")).contains("br, zstd, gzip, deflate");
+            assertThat(response.field("Accept-Encoding")).contains("br, zstd, gzip, deflate");
         }
     }
 
@@ -129,9 +129,9 @@ final class DecompressionTest {
     void bombsAreRefused(ContentCoding coding) {
         byte[] zeros = new byte[20_000_000];
         Arrays.fill(zeros, (byte) ' ');
-        WireMessage answer = post("Content-Encoding: " + coding.token() + "\r\n", Packed.of(coding, zeros));
-        assertThat(answer.status()).isEqualTo(413);
-        assertThat(answer.problem()).isEqualTo("body-too-large");
+        WireMessage response = post("Content-Encoding: " + coding.token() + "\r\n", Packed.of(coding, zeros));
+        assertThat(response.status()).isEqualTo(413);
+        assertThat(response.problem()).isEqualTo("body-too-large");
         byte[] dense = json(60_000);
         assertThat(post("Content-Encoding: " + coding.token() + "\r\n", Packed.of(coding, dense))
                         .status())

@@ -55,9 +55,9 @@ final class AddressPolicyTest {
     void whoMayPass(String client, String policy, int status, String reason) {
         try (TestGateway gateway = TestGateway.single(document(policy));
                 WireClient wire = gateway.client()) {
-            WireMessage answer = wire.get("/guarded", "X-Forwarded-For: " + client + "\r\n");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.problem()).isEqualTo(status == 403 ? "address-denied" : "");
+            WireMessage response = wire.get("/guarded", "X-Forwarded-For: " + client + "\r\n");
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.problem()).isEqualTo(status == 403 ? "address-denied" : "");
         }
     }
 

@@ -69,19 +69,19 @@ final class CorsPolicyTest {
                 TestGateway gateway = TestGateway.single(document(backend, LISTED));
                 WireClient client = gateway.client()) {
             String announced = headers == null ? "" : "Access-Control-Request-Headers: " + headers + "\r\n";
-            WireMessage answer = preflight(client, "/open", origin, method, announced);
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.values("vary"))
+            WireMessage response = preflight(client, "/open", origin, method, announced);
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.values("vary"))
                     .containsExactly("Origin, Access-Control-Request-Method, Access-Control-Request-Headers");
             if (status == 204) {
-                assertThat(answer.values("access-control-allow-origin")).containsExactly(origin);
-                assertThat(answer.values("access-control-allow-methods")).containsExactly("GET, HEAD, POST");
-                assertThat(answer.values("access-control-allow-headers")).isEmpty();
-                assertThat(answer.values("access-control-max-age")).containsExactly("600");
+                assertThat(response.values("access-control-allow-origin")).containsExactly(origin);
+                assertThat(response.values("access-control-allow-methods")).containsExactly("GET, HEAD, POST");
+                assertThat(response.values("access-control-allow-headers")).isEmpty();
+                assertThat(response.values("access-control-max-age")).containsExactly("600");
             } else {
-                assertThat(answer.problem()).isEqualTo("preflight-refused");
-                assertThat(answer.body()).contains(detail);
-                assertThat(answer.values("access-control-allow-origin")).isEmpty();
+                assertThat(response.problem()).isEqualTo("preflight-refused");
+                assertThat(response.body()).contains(detail);
+                assertThat(response.values("access-control-allow-origin")).isEmpty();
             }
             assertThat(backend.accepted()).isZero();
         }
@@ -106,12 +106,12 @@ final class CorsPolicyTest {
         try (TestBackend backend = TestBackend.saying("never");
                 TestGateway gateway = TestGateway.single(document(backend, cors));
                 WireClient client = gateway.client()) {
-            WireMessage answer =
+            WireMessage response =
                     preflight(client, "/open", APP, method, "Access-Control-Request-Headers: " + headers + "\r\n");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.field("access-control-allow-methods").orElse(null))
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.field("access-control-allow-methods").orElse(null))
                     .isEqualTo(methods);
-            assertThat(answer.field("access-control-allow-headers").orElse(null))
+            assertThat(response.field("access-control-allow-headers").orElse(null))
                     .isEqualTo(fields);
         }
     }
@@ -143,16 +143,16 @@ final class CorsPolicyTest {
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.single(document(backend, cors));
                 WireClient client = gateway.client()) {
-            WireMessage answer = preflight(
+            WireMessage response = preflight(
                     client,
                     "/key",
                     APP,
                     "GET",
                     "Access-Control-Request-Headers: x-api-key\r\nAccess-Control-Request-Private-Network: true\r\n");
-            assertThat(answer.status()).isEqualTo(204);
-            assertThat(answer.values("www-authenticate")).isEmpty();
-            assertThat(answer.values("access-control-allow-credentials")).containsExactly("true");
-            assertThat(answer.values("access-control-allow-private-network")).containsExactly("true");
+            assertThat(response.status()).isEqualTo(204);
+            assertThat(response.values("www-authenticate")).isEmpty();
+            assertThat(response.values("access-control-allow-credentials")).containsExactly("true");
+            assertThat(response.values("access-control-allow-private-network")).containsExactly("true");
 
             WireMessage refused = client.get("/key", "Origin: " + APP + "\r\n");
             assertThat(refused.status()).as("the request itself needs some").isEqualTo(401);
@@ -191,16 +191,16 @@ final class CorsPolicyTest {
         try (TestBackend backend = TestBackend.answering(request -> answered);
                 TestGateway gateway = TestGateway.single(document(backend, LISTED));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get(path, field + "\r\n");
-            assertThat(answer.status()).isEqualTo(status);
-            assertThat(answer.field("access-control-allow-origin").orElse(null))
+            WireMessage response = client.get(path, field + "\r\n");
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.field("access-control-allow-origin").orElse(null))
                     .as(reason)
                     .isEqualTo(allowed);
-            assertThat(answer.values("vary")).contains("Origin");
-            assertThat(answer.values("access-control-allow-credentials"))
+            assertThat(response.values("vary")).contains("Origin");
+            assertThat(response.values("access-control-allow-credentials"))
                     .as("not what the backend says")
                     .isEmpty();
-            assertThat(answer.values("access-control-expose-headers")).isEmpty();
+            assertThat(response.values("access-control-expose-headers")).isEmpty();
         }
     }
 
@@ -211,10 +211,10 @@ final class CorsPolicyTest {
                         TestGateway.single(document(backend, "{ origins: \"*\", expose: [X-Request-Id, Link] }"));
                 WireClient client = gateway.client()) {
             for (String field : new String[] {"Origin: https://evil.org\r\n", "Origin: null\r\n", ""}) {
-                WireMessage answer = client.get("/open", field);
-                assertThat(answer.values("access-control-allow-origin")).containsExactly("*");
-                assertThat(answer.values("access-control-expose-headers")).containsExactly("X-Request-Id, Link");
-                assertThat(answer.values("vary")).isEmpty();
+                WireMessage response = client.get("/open", field);
+                assertThat(response.values("access-control-allow-origin")).containsExactly("*");
+                assertThat(response.values("access-control-expose-headers")).containsExactly("X-Request-Id, Link");
+                assertThat(response.values("vary")).isEmpty();
             }
         }
     }
@@ -248,13 +248,13 @@ final class CorsPolicyTest {
                     .as(reason)
                     .isEqualTo(204);
             String value = by.startsWith("header") ? "v2" : "application/vnd.a.v2+json";
-            WireMessage answer = client.get("/orders/1", field + ": " + value + "\r\nOrigin: " + APP + "\r\n");
-            assertThat(answer.body()).isEqualTo("v2");
+            WireMessage response = client.get("/orders/1", field + ": " + value + "\r\nOrigin: " + APP + "\r\n");
+            assertThat(response.body()).isEqualTo("v2");
             String unknown = by.startsWith("header") ? "v9" : "application/vnd.a.v9+json";
             WireMessage refused = client.get("/orders/1", field + ": " + unknown + "\r\nOrigin: " + APP + "\r\n");
             assertThat(refused.problem()).isEqualTo("unknown-version");
             assertThat(refused.values("access-control-allow-origin")).containsExactly(APP);
-            assertThat(answer.values("access-control-allow-origin")).containsExactly(APP);
+            assertThat(response.values("access-control-allow-origin")).containsExactly(APP);
         }
     }
 
@@ -263,8 +263,8 @@ final class CorsPolicyTest {
         try (TestBackend backend = TestBackend.saying("hello");
                 TestGateway gateway = TestGateway.single(document(backend, LISTED));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get("/open", "Origin: " + APP + "\r\nOrigin: https://evil.org\r\n");
-            assertThat(answer.values("access-control-allow-origin")).isEmpty();
+            WireMessage response = client.get("/open", "Origin: " + APP + "\r\nOrigin: https://evil.org\r\n");
+            assertThat(response.values("access-control-allow-origin")).isEmpty();
             WireMessage refused = preflight(client, "/open", APP, "GET", "Origin: https://evil.org\r\n");
             assertThat(refused.problem()).isEqualTo("preflight-refused");
         }
@@ -286,9 +286,9 @@ final class CorsPolicyTest {
                 TestGateway gateway = TestGateway.single(document(backend, LISTED))) {
             backend.stopListening();
             try (WireClient client = gateway.client()) {
-                WireMessage answer = client.get("/open", "Origin: " + APP + "\r\n");
-                assertThat(answer.problem()).isEqualTo("connect-failed");
-                assertThat(answer.values("access-control-allow-origin")).containsExactly(APP);
+                WireMessage response = client.get("/open", "Origin: " + APP + "\r\n");
+                assertThat(response.problem()).isEqualTo("connect-failed");
+                assertThat(response.values("access-control-allow-origin")).containsExactly(APP);
             }
         }
     }

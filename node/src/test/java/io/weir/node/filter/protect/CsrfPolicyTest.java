@@ -43,10 +43,10 @@ final class CsrfPolicyTest {
         try (TestBackend backend = TestBackend.saying("done");
                 TestGateway gateway = TestGateway.single(document(backend, "{}"));
                 WireClient client = gateway.client()) {
-            WireMessage answer = post(client, field + "\r\nX-Forwarded-Proto: " + proto + "\r\n");
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.problem()).isEqualTo(status == 403 ? "cross-origin" : "");
-            assertThat(answer.values("access-control-allow-origin"))
+            WireMessage response = post(client, field + "\r\nX-Forwarded-Proto: " + proto + "\r\n");
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.problem()).isEqualTo(status == 403 ? "cross-origin" : "");
+            assertThat(response.values("access-control-allow-origin"))
                     .as("CORS lets pages read why")
                     .containsExactly("*");
             assertThat(backend.accepted()).isEqualTo(status == 200 ? 1 : 0);

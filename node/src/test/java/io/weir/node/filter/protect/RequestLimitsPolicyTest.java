@@ -52,9 +52,9 @@ final class RequestLimitsPolicyTest {
                         .repeat(Integer.parseInt(
                                 field.substring(field.indexOf(' ') + 1).strip())));
             }
-            WireMessage answer = client.answer();
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.problem()).isEqualTo(status == 413 ? "body-too-large" : "");
+            WireMessage response = client.answer();
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.problem()).isEqualTo(status == 413 ? "body-too-large" : "");
             assertThat(backend.accepted()).isEqualTo(status == 413 ? 0 : 1);
         }
     }
@@ -95,10 +95,10 @@ final class RequestLimitsPolicyTest {
                 TestGateway gateway = TestGateway.start(transport, document(backend, "{ body: 100B }"));
                 WireClient client = gateway.client()) {
             client.send(request("POST", "/x", "Transfer-Encoding: chunked\r\n")).send(body);
-            WireMessage answer = client.answer();
+            WireMessage response = client.answer();
             assertThat(whole.get(10, TimeUnit.SECONDS)).isFalse();
             assertThat(gateway.inFlight()).isZero();
-            return answer;
+            return response;
         }
     }
 
@@ -140,9 +140,9 @@ final class RequestLimitsPolicyTest {
         try (TestBackend backend = TestBackend.saying("done");
                 TestGateway gateway = TestGateway.single(document(backend, "{ uri: 10B }"));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.get(target);
-            assertThat(answer.status()).as(reason).isEqualTo(status);
-            assertThat(answer.problem()).isEqualTo(status == 414 ? "uri-too-long" : "");
+            WireMessage response = client.get(target);
+            assertThat(response.status()).as(reason).isEqualTo(status);
+            assertThat(response.problem()).isEqualTo(status == 414 ? "uri-too-long" : "");
             assertThat(client.get("/").status()).as("the connection goes on").isEqualTo(200);
         }
     }
@@ -171,13 +171,13 @@ final class RequestLimitsPolicyTest {
                 WireClient client = gateway.client()) {
             client.send(request(method, "/x", framing + "\r\n" + type.replace("; C", "\r\nC") + "\r\n"));
             client.send(framing.endsWith("2") ? "{}" : framing.endsWith("chunked") ? "2\r\n{}\r\n0\r\n\r\n" : "");
-            WireMessage answer = client.answer();
-            assertThat(answer.status()).as(reason).isEqualTo(status);
+            WireMessage response = client.answer();
+            assertThat(response.status()).as(reason).isEqualTo(status);
             String accepted = status == 415 ? "application/json, text/*" : null;
-            assertThat(answer.problem()).isEqualTo(status == 415 ? "unsupported-media-type" : "");
-            assertThat(answer.field("accept").orElse(null)).isEqualTo(accepted);
-            assertThat(answer.field("accept-post").orElse(null)).isEqualTo(method.equals("POST") ? accepted : null);
-            assertThat(answer.field("accept-patch").orElse(null)).isEqualTo(method.equals("PATCH") ? accepted : null);
+            assertThat(response.problem()).isEqualTo(status == 415 ? "unsupported-media-type" : "");
+            assertThat(response.field("accept").orElse(null)).isEqualTo(accepted);
+            assertThat(response.field("accept-post").orElse(null)).isEqualTo(method.equals("POST") ? accepted : null);
+            assertThat(response.field("accept-patch").orElse(null)).isEqualTo(method.equals("PATCH") ? accepted : null);
             assertThat(backend.accepted()).isEqualTo(status == 415 ? 0 : 1);
         }
     }
@@ -195,10 +195,10 @@ final class RequestLimitsPolicyTest {
         try (TestBackend backend = TestBackend.saying("done");
                 TestGateway gateway = TestGateway.single(document(backend, limits));
                 WireClient client = gateway.client()) {
-            WireMessage answer = client.send(request("POST", "/x", "Content-Length: 2\r\n") + "hi")
+            WireMessage response = client.send(request("POST", "/x", "Content-Length: 2\r\n") + "hi")
                     .answer();
-            assertThat(answer.status()).isEqualTo(status);
-            assertThat(answer.values("accept")).isEmpty();
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.values("accept")).isEmpty();
         }
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A backend that says a few things itself, and some that nobody needs to know. */
 @ExtendWith(NoLeaks.class)
 final class SecurityHeadersPolicyTest {
-    private static final String ANSWER = WireMessage.lines(
+    private static final String RESPONSE = WireMessage.lines(
             "HTTP/1.1 200 OK",
             "Server: Apache/2.2.1",
             "X-Powered-By: PHP/5.3",
@@ -46,7 +46,7 @@ final class SecurityHeadersPolicyTest {
     }
 
     private static WireMessage get(String policy, String path) {
-        try (TestBackend backend = TestBackend.answering(request -> ANSWER);
+        try (TestBackend backend = TestBackend.answering(request -> RESPONSE);
                 TestGateway gateway = TestGateway.single(document(backend, policy));
                 WireClient client = gateway.client()) {
             return client.get(path);
@@ -55,18 +55,18 @@ final class SecurityHeadersPolicyTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"/     , of a backend", "/fixed, of the gateway", "/closed, a refusal of the gateway"})
-    void everyAnswerIsCareful(String path, String reason) {
-        WireMessage answer = get("{}", path);
-        assertThat(answer.values("x-content-type-options")).as(reason).containsExactly("nosniff");
-        assertThat(answer.values("x-frame-options")).containsExactly("DENY");
-        assertThat(answer.values("content-security-policy")).contains("frame-ancestors 'none'");
-        assertThat(answer.values("referrer-policy")).containsExactly("strict-origin-when-cross-origin");
-        assertThat(answer.values("permissions-policy")).containsExactly("camera=(), geolocation=(), microphone=()");
-        assertThat(answer.values("cross-origin-opener-policy")).containsExactly("same-origin");
-        assertThat(answer.values("cross-origin-resource-policy")).containsExactly("same-origin");
-        assertThat(answer.values("cross-origin-embedder-policy")).isEmpty();
-        assertThat(answer.values("server")).isEmpty();
-        assertThat(answer.values("x-powered-by")).isEmpty();
+    void everyResponseIsCareful(String path, String reason) {
+        WireMessage response = get("{}", path);
+        assertThat(response.values("x-content-type-options")).as(reason).containsExactly("nosniff");
+        assertThat(response.values("x-frame-options")).containsExactly("DENY");
+        assertThat(response.values("content-security-policy")).contains("frame-ancestors 'none'");
+        assertThat(response.values("referrer-policy")).containsExactly("strict-origin-when-cross-origin");
+        assertThat(response.values("permissions-policy")).containsExactly("camera=(), geolocation=(), microphone=()");
+        assertThat(response.values("cross-origin-opener-policy")).containsExactly("same-origin");
+        assertThat(response.values("cross-origin-resource-policy")).containsExactly("same-origin");
+        assertThat(response.values("cross-origin-embedder-policy")).isEmpty();
+        assertThat(response.values("server")).isEmpty();
+        assertThat(response.values("x-powered-by")).isEmpty();
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -102,19 +102,19 @@ final class SecurityHeadersPolicyTest {
 
     @Test
     void ownAnswersSayItAllWithoutOverride() {
-        WireMessage answer = get("{ override: false }", "/closed");
-        assertThat(answer.status()).isEqualTo(403);
-        assertThat(answer.values("referrer-policy")).containsExactly("strict-origin-when-cross-origin");
-        assertThat(answer.values("content-security-policy")).containsExactly("frame-ancestors 'none'");
-        assertThat(answer.values("x-frame-options")).containsExactly("DENY");
+        WireMessage response = get("{ override: false }", "/closed");
+        assertThat(response.status()).isEqualTo(403);
+        assertThat(response.values("referrer-policy")).containsExactly("strict-origin-when-cross-origin");
+        assertThat(response.values("content-security-policy")).containsExactly("frame-ancestors 'none'");
+        assertThat(response.values("x-frame-options")).containsExactly("DENY");
     }
 
     @ParameterizedTest
     @CsvSource({"{}", "{ override: false }"})
     void editsOfTheRouteHaveTheLastWord(String policy) {
-        WireMessage answer = get(policy, "/own");
-        assertThat(answer.values("referrer-policy")).containsExactly("origin");
-        assertThat(answer.values("x-frame-options")).isEmpty();
-        assertThat(answer.values("x-content-type-options")).containsExactly("nosniff");
+        WireMessage response = get(policy, "/own");
+        assertThat(response.values("referrer-policy")).containsExactly("origin");
+        assertThat(response.values("x-frame-options")).isEmpty();
+        assertThat(response.values("x-content-type-options")).containsExactly("nosniff");
     }
 }

@@ -94,10 +94,10 @@ final class RewriteBesideOthersTest {
                 FrameClient client = FrameClient.plain(gateway.address("public"))) {
             int call = client.request("POST", "/a.B/c", false, "content-type", "application/grpc", "te", "trailers");
             client.data(call, true, "\0\0\0\0\1a");
-            FrameClient.Answer answer = client.answer(call);
-            assertThat(answer.body()).isEqualTo("\0\0\0\0\1a");
-            assertThat(answer.head().field("x-seen")).contains("200");
-            assertThat(answer.trailers().field("grpc-status")).contains("0");
+            FrameClient.Response response = client.answer(call);
+            assertThat(response.body()).isEqualTo("\0\0\0\0\1a");
+            assertThat(response.head().field("x-seen")).contains("200");
+            assertThat(response.trailers().field("grpc-status")).contains("0");
             assertThat(frames.request().fields()).containsEntry("x-path", "/a.B/c");
         }
     }

@@ -135,10 +135,10 @@ final class RewriteOnTheWireTest {
                 "/fields/%7F             | DEL",
             })
     void whatCannotStandInAFieldIsRefused(String asked, String reason) {
-        WireMessage answer = client.get(asked, KEY);
-        assertThat(answer.status()).as(reason).isEqualTo(400);
-        assertThat(answer.problem()).isEqualTo("unfit-value");
-        assertThat(answer.body()).contains("path.id").doesNotContain("Evil");
+        WireMessage response = client.get(asked, KEY);
+        assertThat(response.status()).as(reason).isEqualTo(400);
+        assertThat(response.problem()).isEqualTo("unfit-value");
+        assertThat(response.body()).contains("path.id").doesNotContain("Evil");
         assertThat(backend.requests()).isEmpty();
     }
 
@@ -166,9 +166,9 @@ final class RewriteOnTheWireTest {
 
     @Test
     void theRestOfAPathStandsInFieldsAsItWasAskedFor() {
-        WireMessage answer = client.get("/files/a/b%0D%0Ac/d");
+        WireMessage response = client.get("/files/a/b%0D%0Ac/d");
         assertThat(backend.request().values("X-Rest")).containsExactly("b%0D%0Ac/d");
-        assertThat(answer.field("Location")).contains("/seen/b%0D%0Ac/d");
+        assertThat(response.field("Location")).contains("/seen/b%0D%0Ac/d");
         client.get("/files/a", "X-Rest: forged\r\n");
         assertThat(backend.request().values("X-Rest")).isEmpty();
     }
@@ -222,13 +222,13 @@ final class RewriteOnTheWireTest {
     @Test
     void overHttp2NothingIsDifferent() {
         try (FrameClient frames = FrameClient.plain(gateway.address("public"))) {
-            FrameClient.Answer good = frames.answer(frames.get("/fields/x", "x-old", "a", "x-api-key", "key"));
+            FrameClient.Response good = frames.answer(frames.get("/fields/x", "x-old", "a", "x-api-key", "key"));
             assertThat(good.status()).isEqualTo(200);
             assertThat(backend.request().field("X-New")).contains("a");
             assertThat(backend.request().field("X-Who")).contains("acme/gold,silver");
-            FrameClient.Answer refused = frames.answer(frames.get("/fields/x%0D%0Ay"));
+            FrameClient.Response refused = frames.answer(frames.get("/fields/x%0D%0Ay"));
             assertThat(refused.problem()).isEqualTo("unfit-value");
-            FrameClient.Answer gone = frames.answer(frames.get("/answers/lost"));
+            FrameClient.Response gone = frames.answer(frames.get("/answers/lost"));
             assertThat(gone.status()).isEqualTo(410);
         }
     }
@@ -241,8 +241,8 @@ final class RewriteOnTheWireTest {
         for (int i = 0; i < 200; i++) {
             String value = value(random);
             String encoded = URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
-            WireMessage answer = client.get("/query?size=" + encoded);
-            assertThat(answer.status()).isEqualTo(200);
+            WireMessage response = client.get("/query?size=" + encoded);
+            assertThat(response.status()).isEqualTo(200);
             String target = backend.request().target();
             assertThat(target).as("seed " + seed).startsWith("/query?size=").endsWith("&tag=a%26b%3D%7Bc%7D");
             String got = target.substring("/query?size=".length(), target.length() - "&tag=a%26b%3D%7Bc%7D".length());

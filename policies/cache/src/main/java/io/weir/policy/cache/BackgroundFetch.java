@@ -72,7 +72,7 @@ final class BackgroundFetch implements PeerFetch.PeerFetchCallback {
     /** Ends the exchange; there is no client to respond to. */
     static Outcome end(FilterContext exchange) {
         exchange.response().send(204, "", NOTHING);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     @Override

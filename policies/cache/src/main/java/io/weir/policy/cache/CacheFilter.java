@@ -120,14 +120,14 @@ public final class CacheFilter implements Filter {
             return missing(exchange, asked, waits);
         }
         (fresh ? store.stats.hits : store.stats.stale).increment();
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private static Outcome nothing(FilterContext exchange) {
         CacheStatus.passed(exchange, "uri-miss", "only-if-cached");
         exchange.log().cache("miss");
         exchange.deny(NOT_STORED);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** Starts a fetch or joins a pending one. */
@@ -259,7 +259,7 @@ public final class CacheFilter implements Filter {
             ArrivingResponse arriving = flight.arriving();
             if (arriving != null && !asked.needsCompleteBody() && arriving.fits(asked, exchange.head())) {
                 CacheResponder.fromPeer(exchange, arriving, why, word);
-                exchange.resume(Outcome.ANSWERED);
+                exchange.resume(Outcome.RESPONDED);
             } else if (flight.isComplete()) {
                 exchange.resume(decide(exchange, asked, 1, why));
             } else {
@@ -291,7 +291,7 @@ public final class CacheFilter implements Filter {
         if (arriving != null && arriving.fits(asked, exchange.head())) {
             store.stats.hits.increment();
             CacheResponder.serve(exchange, arriving, why);
-            exchange.resume(Outcome.ANSWERED);
+            exchange.resume(Outcome.RESPONDED);
         } else {
             // A request that has waited for a full upstream timeout does not wait again.
             boolean patient = waited(exchange) < exchange.route().maxResponseNanos();

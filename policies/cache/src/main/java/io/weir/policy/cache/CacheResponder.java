@@ -58,11 +58,11 @@ final class CacheResponder {
         if (!stored.body().retain()) {
             return false;
         }
-        ServedAnswer answer = answer(exchange.head(), asked, stored);
-        if (answer.body() == StoredBody.NONE) {
+        ServedAnswer response = response(exchange.head(), asked, stored);
+        if (response.body() == StoredBody.NONE) {
             stored.body().release(); // all other bodies are views that keep the reference
         }
-        exchange.response().serve(answer);
+        exchange.response().serve(response);
         return true;
     }
 
@@ -90,7 +90,7 @@ final class CacheResponder {
         exchange.response().serve(arriving.forClient());
     }
 
-    private static ServedAnswer answer(RequestHead head, CacheRequest asked, CachedResponse stored) {
+    private static ServedAnswer response(RequestHead head, CacheRequest asked, CachedResponse stored) {
         StoredHead of = stored.head();
         if (asked.conditional() && of.status() == 200 && isUnchanged(head, of)) {
             return new ServedAnswer(notModified(of));
@@ -99,7 +99,7 @@ final class CacheResponder {
             return new ServedAnswer(stored.headBytes());
         }
         if (asked.ranged() && of.status() == 200 && isSame(head, of)) {
-            ServedAnswer parts = RangedAnswers.of(stored, CacheRequest.text(head, CacheRequest.RANGE));
+            ServedAnswer parts = RangedResponses.of(stored, CacheRequest.text(head, CacheRequest.RANGE));
             if (parts != null) {
                 return parts;
             }
@@ -190,11 +190,11 @@ final class CacheResponder {
     }
 
     /** Serves ranges of a stored response (RFC 9110 §14, §15.3.7, §15.5.17), several as {@code multipart/byteranges}. */
-    private static final class RangedAnswers {
+    private static final class RangedResponses {
         /** The headers kept in a 416. Others describe the full response or could get the 416 cached in its place. */
         private static final Set<String> KEPT_IN_416 = Set.of("date", "vary");
 
-        private RangedAnswers() {}
+        private RangedResponses() {}
 
         /** Null if the full response should be sent. */
         static @Nullable ServedAnswer of(CachedResponse stored, String asked) {

@@ -459,7 +459,7 @@ final class CacheStore {
 
     /** Reserves memory for an arriving body; false if there is not enough. */
     boolean reserve(long bytes) {
-        if (inFlight.addAndGet(bytes) <= policy.memoryBytes() && HeapBudget.ARRIVING_ANSWERS.tryReserve(bytes)) {
+        if (inFlight.addAndGet(bytes) <= policy.memoryBytes() && HeapBudget.ARRIVING_RESPONSES.tryReserve(bytes)) {
             return true;
         }
         inFlight.addAndGet(-bytes);
@@ -467,7 +467,7 @@ final class CacheStore {
     }
 
     void release(long bytes) {
-        HeapBudget.ARRIVING_ANSWERS.release(bytes);
+        HeapBudget.ARRIVING_RESPONSES.release(bytes);
         inFlight.addAndGet(-bytes);
     }
 

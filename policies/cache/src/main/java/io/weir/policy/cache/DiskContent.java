@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskContent {
     private static final Logger LOG = LoggerFactory.getLogger(DiskContent.class);
-    private static final int ANSWER = 1;
+    private static final int RESPONSE = 1;
     private static final int DROPPED = 2;
     private static final int PURGE = 3;
     private static final int SIGNPOST = 4;
@@ -94,7 +94,7 @@ final class DiskContent {
     private void found(int kind, byte[] meta, long place) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(meta));
         switch (kind) {
-            case ANSWER, SIGNPOST -> index.put(CacheSlot.hash(in.readUTF()), place);
+            case RESPONSE, SIGNPOST -> index.put(CacheSlot.hash(in.readUTF()), place);
             case DROPPED -> index.remove(CacheSlot.hash(in.readUTF()));
             case PURGE -> before.add(new Marker(place, new Purge(Purge.Kind.valueOf(in.readUTF()), in.readUTF())));
             default -> throw new IOException("a record of the unknown kind " + kind);
@@ -147,7 +147,7 @@ final class DiskContent {
             at += part.remaining();
             parts.add(part);
         }
-        append(key, ANSWER, bytes.toByteArray(), parts.toArray(ByteBuffer[]::new));
+        append(key, RESPONSE, bytes.toByteArray(), parts.toArray(ByteBuffer[]::new));
     }
 
     void write(String key, Variants variants) throws IOException {

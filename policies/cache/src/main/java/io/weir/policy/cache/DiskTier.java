@@ -142,9 +142,9 @@ final class DiskTier {
             return null;
         }
         try {
-            DiskContent.DiskRead answer = known.read(key, System.currentTimeMillis());
-            corrupt.add(answer.corrupt() ? 1 : 0);
-            CacheValue held = answer.held();
+            DiskContent.DiskRead response = known.read(key, System.currentTimeMillis());
+            corrupt.add(response.corrupt() ? 1 : 0);
+            CacheValue held = response.held();
             if (held instanceof CachedResponse stored && purged.test(stored)
                     || pending.containsKey(CacheSlot.hash(key))) {
                 return null;

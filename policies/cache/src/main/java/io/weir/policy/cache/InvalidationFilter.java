@@ -64,11 +64,11 @@ public final class InvalidationFilter implements Filter {
         @Override
         public boolean onHead(ParsedResponse head, FilterContext exchange) {
             if (head.status() >= 200 && head.status() < 400) {
-                StoredHead answer = StoredHead.of(head, 0);
+                StoredHead response = StoredHead.of(head, 0);
                 Set<String> targets = new LinkedHashSet<>();
                 targets.add(target);
-                named(answer.header("location"), targets);
-                named(answer.header("content-location"), targets);
+                named(response.header("location"), targets);
+                named(response.header("content-location"), targets);
                 targets.stream()
                         .flatMap(one -> same.targets(one).stream())
                         .distinct()

@@ -43,7 +43,7 @@ public final class PeerCacheServer implements Filter {
         PeerCacheRequest ask = text == null ? null : PeerCacheRequest.parse(text);
         if (ask == null || head.method() != Method.GET || exchange.body().length() != 0 || !isPeer(head)) {
             exchange.deny(NOT_A_PEER);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         CacheStore store = stores.named(ask.policy(), ask.print());
         if (store == null || !store.isCurrent()) {
@@ -79,7 +79,7 @@ public final class PeerCacheServer implements Filter {
             CacheReuse reuse = CacheReuse.of(question.asked.control(), stored.at(System.nanoTime()));
             if (reuse == CacheReuse.FRESH || reuse == CacheReuse.STALE) {
                 Outcome given = serve(exchange, question, stored);
-                if (given == Outcome.ANSWERED) {
+                if (given == Outcome.RESPONDED) {
                     return given;
                 }
             }
@@ -103,7 +103,7 @@ public final class PeerCacheServer implements Filter {
         }
         if (leaving) { // no other node would learn of the fetch, so the next in the ranking decides
             exchange.deny(LEAVING);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         CachePeer peer = store.peering().peer(question.ask.from());
         if (peer == null) {
@@ -198,14 +198,14 @@ public final class PeerCacheServer implements Filter {
         }
         store.stats.peerServed.increment();
         addPeerHeaders(exchange, PeerCacheProtocol.HIT, store.precedingPurges(stored), stored);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private static Outcome serve(FilterContext exchange, CacheStore store, ArrivingResponse arriving) {
         store.stats.peerServed.increment();
         addPeerHeaders(exchange, PeerCacheProtocol.LIVE, store.precedingPurges(arriving.entry()), arriving.entry());
         exchange.response().serve(arriving.forPeer());
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private static void addPeerHeaders(FilterContext exchange, String word, String outlived, CachedResponse stored) {
@@ -216,6 +216,6 @@ public final class PeerCacheServer implements Filter {
     private static Outcome replyStatus(FilterContext exchange, String word) {
         exchange.response().addHeader("weir-peer", word);
         exchange.response().send(204, "", NOTHING);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 }

@@ -162,7 +162,7 @@ final class UpstreamFetch implements ResponseObserver {
     }
 
     private Verdict verdict(StoredHead arrived) {
-        Storability.Answer answer = new Storability.Answer(
+        Storability.Response response = new Storability.Response(
                 arrived.status(),
                 arrived.control(),
                 arrived.has("expires") && !arrived.targeted(),
@@ -170,7 +170,7 @@ final class UpstreamFetch implements ResponseObserver {
                 arrived.setsCookie(),
                 store.rule().isBeyondKey(arrived.vary()),
                 arrived.hasValidator());
-        return Storability.of(asked.control(), answer, store.lifetime(arrived));
+        return Storability.of(asked.control(), response, store.lifetime(arrived));
     }
 
     /** Handles a 304. Freshens the entry unless the 304 identifies another representation (§4.3.4). */

@@ -237,7 +237,7 @@ final class PeerSimulationTest {
 
         private void went(Filter.Outcome outcome) {
             switch (outcome) {
-                case ANSWERED -> answered.accept(this);
+                case RESPONDED -> answered.accept(this);
                 case CONTINUE -> schedule.after(slowness(), () -> originAnswers(this));
                 case WAIT -> {}
             }
@@ -256,16 +256,17 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void askPeer(PeerDirectory.CachePeer peer, byte[] request, Duration patience, PeerReplyListener answer) {
+        public void askPeer(
+                PeerDirectory.CachePeer peer, byte[] request, Duration patience, PeerReplyListener response) {
             Node other = nodes.get(peer.member());
-            Call call = new Call(node, other, answer);
+            Call call = new Call(node, other, response);
             calls.add(call);
             if (other == null || other.dead) {
-                fail(node, answer);
+                fail(node, response);
                 return;
             }
-            Sim there = new Sim(other, request, done -> done.sendTo(node, answer));
-            there.sign = () -> there.send(node, answer, answer::onProgress);
+            Sim there = new Sim(other, request, done -> done.sendTo(node, response));
+            there.sign = () -> there.send(node, response, response::onProgress);
             schedule.add(() -> there.start(other.door));
             PeerSimulationTest.this.watch(call);
         }
@@ -302,28 +303,28 @@ final class PeerSimulationTest {
             return text.replaceFirst("\r\n", "\r\n" + fields).getBytes(StandardCharsets.ISO_8859_1);
         }
 
-        private void sendTo(Node asker, PeerReplyListener answer) {
+        private void sendTo(Node asker, PeerReplyListener response) {
             byte[] lines = responseHead();
-            send(asker, answer, () -> {
+            send(asker, response, () -> {
                 ParsedResponse parsed = new ParsedResponse();
                 assertTrue(parsed.parse(lines, lines.length) > 0);
-                answering.add(answer);
-                answer.onHead(parsed);
-                sendBody(asker, answer, 0);
+                answering.add(response);
+                response.onHead(parsed);
+                sendBody(asker, response, 0);
             });
         }
 
-        private void sendBody(Node asker, PeerReplyListener answer, long position) {
+        private void sendBody(Node asker, PeerReplyListener response, long position) {
             StreamingResponse arriving = live;
             ServedAnswer whole = served;
             if (arriving == null) {
                 byte[] body = whole == null ? new byte[0] : copy(whole);
-                send(asker, answer, () -> {
+                send(asker, response, () -> {
                     if (body.length > 0) {
-                        answer.onData(body);
+                        response.onData(body);
                     }
-                    finish(answer);
-                    answer.onEnd();
+                    finish(response);
+                    response.onEnd();
                 });
                 return;
             }
@@ -331,27 +332,27 @@ final class PeerSimulationTest {
                 byte[] part = copy(arriving.body().from(position, 3));
                 if (part.length == 0) {
                     if (arriving.body().isAborted()) {
-                        fail(asker, answer);
+                        fail(asker, response);
                     }
                     return;
                 }
-                send(asker, answer, () -> {
-                    answer.onData(part);
+                send(asker, response, () -> {
+                    response.onData(part);
                     if (position + part.length == arriving.body().length()) {
-                        finish(answer);
-                        answer.onEnd();
+                        finish(response);
+                        response.onEnd();
                     } else {
-                        sendBody(asker, answer, position + part.length);
+                        sendBody(asker, response, position + part.length);
                     }
                 });
             });
         }
 
-        private void send(Node asker, PeerReplyListener answer, Runnable step) {
+        private void send(Node asker, PeerReplyListener response, Runnable step) {
             if (!node.dead) {
                 asker.loop.execute(() -> {
-                    if (!asker.dead && !over.contains(answer)) {
-                        heard(answer);
+                    if (!asker.dead && !over.contains(response)) {
+                        heard(response);
                         step.run();
                     }
                 });
@@ -407,13 +408,13 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void serve(ServedAnswer answer) {
-            served = answer;
+        public void serve(ServedAnswer response) {
+            served = response;
         }
 
         @Override
-        public void serve(StreamingResponse answer) {
-            live = answer;
+        public void serve(StreamingResponse response) {
+            live = response;
         }
 
         @Override
@@ -434,18 +435,18 @@ final class PeerSimulationTest {
     private final class Call {
         private final Node from;
         private final @Nullable Node to;
-        private final PeerReplyListener answer;
+        private final PeerReplyListener response;
         private long heard = schedule.now;
 
-        Call(Node from, @Nullable Node to, PeerReplyListener answer) {
+        Call(Node from, @Nullable Node to, PeerReplyListener response) {
             this.from = from;
             this.to = to;
-            this.answer = answer;
+            this.response = response;
         }
     }
 
-    private void heard(PeerReplyListener answer) {
-        calls.stream().filter(call -> call.answer == answer).forEach(call -> call.heard = schedule.now);
+    private void heard(PeerReplyListener response) {
+        calls.stream().filter(call -> call.response == response).forEach(call -> call.heard = schedule.now);
     }
 
     /** Who says nothing for too long is given up; within a body only if it would not answer another question either. */
@@ -453,12 +454,12 @@ final class PeerSimulationTest {
         long heard = call.heard;
         schedule.after(CachePeers.SILENCE_TIMEOUT.minusNanos(schedule.now - heard), () -> {
             boolean silent = call.heard == heard;
-            boolean gone = !answering.contains(call.answer) || call.to != null && call.to.loop.frozen;
-            if (over.contains(call.answer) || call.from.dead) {
+            boolean gone = !answering.contains(call.response) || call.to != null && call.to.loop.frozen;
+            if (over.contains(call.response) || call.from.dead) {
                 return;
             }
             if (silent && gone) {
-                fail(call.from, call.answer);
+                fail(call.from, call.response);
             } else {
                 call.heard = silent ? schedule.now : call.heard;
                 watch(call);
@@ -466,17 +467,17 @@ final class PeerSimulationTest {
         });
     }
 
-    private static byte[] copy(ServedAnswer answer) {
-        byte[] bytes = new byte[(int) answer.length()];
+    private static byte[] copy(ServedAnswer response) {
+        byte[] bytes = new byte[(int) response.length()];
         for (int done = 0; done < bytes.length; ) {
-            ByteBuffer part = answer.body()
-                    .from(answer.start() + done, bytes.length - done)
+            ByteBuffer part = response.body()
+                    .from(response.start() + done, bytes.length - done)
                     .duplicate();
             int length = part.remaining();
             part.get(bytes, done, length);
             done += length;
         }
-        answer.body().release();
+        response.body().release();
         return bytes;
     }
 
@@ -498,16 +499,16 @@ final class PeerSimulationTest {
     private int cut;
     private boolean slow;
 
-    private void finish(PeerReplyListener answer) {
-        over.add(answer);
-        calls.removeIf(call -> call.answer == answer);
+    private void finish(PeerReplyListener response) {
+        over.add(response);
+        calls.removeIf(call -> call.response == response);
     }
 
-    private void fail(Node asker, PeerReplyListener answer) {
+    private void fail(Node asker, PeerReplyListener response) {
         asker.loop.execute(() -> {
-            if (!asker.dead && !over.contains(answer)) {
-                finish(answer);
-                answer.onFailure();
+            if (!asker.dead && !over.contains(response)) {
+                finish(response);
+                response.onFailure();
             }
         });
     }
@@ -592,7 +593,7 @@ final class PeerSimulationTest {
         node.dead = true;
         new ArrayList<>(calls).forEach(call -> {
             if (call.to == node) {
-                fail(call.from, call.answer);
+                fail(call.from, call.response);
             }
         });
     }

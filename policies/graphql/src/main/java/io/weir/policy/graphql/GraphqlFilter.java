@@ -186,7 +186,7 @@ public final class GraphqlFilter implements Filter {
 
     private static Outcome deny(FilterContext exchange, @Nullable Problem problem) {
         exchange.deny(problem == null ? GraphqlProblems.REQUEST : problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** Formats operation names for metrics and logs: {@code query Orders}. */

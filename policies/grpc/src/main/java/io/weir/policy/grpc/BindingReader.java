@@ -106,10 +106,10 @@ final class BindingReader {
         Optional<FieldDescriptor> body = all || rule.getBody().isEmpty()
                 ? Optional.empty()
                 : Optional.of(body(method, rule.getBody(), variables));
-        Optional<FieldDescriptor> answer = rule.getResponseBody().isEmpty()
+        Optional<FieldDescriptor> response = rule.getResponseBody().isEmpty()
                 ? Optional.empty()
                 : Optional.of(field(method, method.getOutputType(), rule.getResponseBody(), "response_body"));
-        return new MethodBinding(method, variables, all, body, answer);
+        return new MethodBinding(method, variables, all, body, response);
     }
 
     private static ProtoFieldPath variable(MethodDescriptor method, String names) throws InvalidDescriptorsException {
@@ -156,14 +156,14 @@ final class BindingReader {
      * @param variables the fields bound by the path, in template order
      * @param bodyIsAll the body is the whole message, and the query is ignored
      * @param body the field bound to the body
-     * @param answer the response field to return; empty for the whole message
+     * @param response the response field to return; empty for the whole message
      */
     record MethodBinding(
             MethodDescriptor method,
             List<ProtoFieldPath> variables,
             boolean bodyIsAll,
             Optional<FieldDescriptor> body,
-            Optional<FieldDescriptor> answer) {
+            Optional<FieldDescriptor> response) {
         private static final String RAW = "google.api.HttpBody";
 
         MethodBinding {
@@ -187,8 +187,8 @@ final class BindingReader {
 
         /** Whether the response is a {@code google.api.HttpBody} rather than JSON. */
         boolean returnsRaw() {
-            return answer.isPresent()
-                    ? isRaw(answer.get())
+            return response.isPresent()
+                    ? isRaw(response.get())
                     : method.getOutputType().getFullName().equals(RAW);
         }
 

@@ -184,13 +184,13 @@ public final class TranscodeFilter implements Filter {
                 ? JsonStreamFormat.EVENTS
                 : JsonStreamFormat.LINES;
         String requestId = exchange.requestId();
-        exchange.response().translate(() -> transcoder.answer(binding, form, requestId, workers));
+        exchange.response().translate(() -> transcoder.response(binding, form, requestId, workers));
         return Outcome.CONTINUE;
     }
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** The logic of one {@code transcode} policy: method lookup, request framing and response translation. Pure, immutable. */
@@ -200,15 +200,15 @@ public final class TranscodeFilter implements Filter {
 
         private final BindingTable<MethodBinding> bindings;
         private final CallReader calls;
-        private final MessageWriter answers;
+        private final MessageWriter responses;
         private final int mostBytes;
         private final JsonLimits limits;
 
         private Transcoder(
-                BindingTable<MethodBinding> bindings, CallReader calls, MessageWriter answers, int mostBytes) {
+                BindingTable<MethodBinding> bindings, CallReader calls, MessageWriter responses, int mostBytes) {
             this.bindings = bindings;
             this.calls = calls;
-            this.answers = answers;
+            this.responses = responses;
             this.mostBytes = mostBytes;
             this.limits = new JsonLimits(MAX_DEEP, mostBytes, mostBytes, mostBytes, MAX_NAME_LENGTH, false);
         }
@@ -269,8 +269,9 @@ public final class TranscodeFilter implements Filter {
         }
 
         /** @param workers serialize large messages */
-        AnswerTranslation answer(MethodBinding binding, JsonStreamFormat form, String requestId, BoundedWork workers) {
-            return new TranscodedResponse(binding, answers, mostBytes, form, requestId, workers);
+        AnswerTranslation response(
+                MethodBinding binding, JsonStreamFormat form, String requestId, BoundedWork workers) {
+            return new TranscodedResponse(binding, responses, mostBytes, form, requestId, workers);
         }
     }
 }

@@ -25,7 +25,7 @@ final class TranscodedResponse implements AnswerTranslation {
     private static final int SMALL = 32 * 1024;
 
     private static final int OK = 200;
-    private static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "Invalid upstream response");
+    private static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "Invalid upstream response");
 
     private final MethodBinding binding;
     private final MessageWriter messages;
@@ -58,17 +58,17 @@ final class TranscodedResponse implements AnswerTranslation {
     }
 
     @Override
-    public void onHead(ParsedResponse answer, Answer to) {
-        head = CallMetadata.of(answer);
-        if (answer.status() != OK || !head.isGrpc()) {
-            bad("The response is not gRPC: HTTP status " + answer.status(), to);
+    public void onHead(ParsedResponse response, Response to) {
+        head = CallMetadata.of(response);
+        if (response.status() != OK || !head.isGrpc()) {
+            bad("The response is not gRPC: HTTP status " + response.status(), to);
         } else if (head.code() != null) {
             ended(head, to);
         }
     }
 
     @Override
-    public void onData(byte[] data, Answer to) {
+    public void onData(byte[] data, Response to) {
         frames.add(data, 0, data.length);
         try {
             messages(to);
@@ -82,7 +82,7 @@ final class TranscodedResponse implements AnswerTranslation {
         }
     }
 
-    private void messages(Answer to) throws InvalidProtocolBufferException, UnrepresentableException {
+    private void messages(Response to) throws InvalidProtocolBufferException, UnrepresentableException {
         while (true) {
             switch (frames.next()) {
                 case NOTHING -> {
@@ -106,7 +106,7 @@ final class TranscodedResponse implements AnswerTranslation {
     }
 
     /** Returns false if the response has ended. */
-    private boolean message(Answer to) throws InvalidProtocolBufferException, UnrepresentableException {
+    private boolean message(Response to) throws InvalidProtocolBufferException, UnrepresentableException {
         if (frames.flags() != 0) {
             bad("A message is compressed, which was not requested", to);
             return false;
@@ -125,7 +125,7 @@ final class TranscodedResponse implements AnswerTranslation {
         return true;
     }
 
-    private void begin(Answer to) {
+    private void begin(Response to) {
         if (!begun) {
             begun = true;
             to.head(OK, lines(form.contentType(), -1, "Cache-Control: no-cache\r\nVary: Accept\r\n"));
@@ -143,17 +143,17 @@ final class TranscodedResponse implements AnswerTranslation {
     }
 
     private byte[] json(Message message) throws UnrepresentableException {
-        return binding.answer().isPresent()
-                ? messages.json(message, binding.answer().get())
+        return binding.response().isPresent()
+                ? messages.json(message, binding.response().get())
                 : messages.json(message);
     }
 
     @Override
-    public void onEnd(byte[] trailers, Answer to) {
+    public void onEnd(byte[] trailers, Response to) {
         ended(CallMetadata.of(trailers), to);
     }
 
-    private void ended(CallMetadata fields, Answer to) {
+    private void ended(CallMetadata fields, Response to) {
         GrpcCode code = fields.code() == null ? GrpcCode.UNKNOWN : fields.code();
         if (code != GrpcCode.OK) {
             failed(CallProblem.of(fields, code, messages, requestId), to);
@@ -169,7 +169,7 @@ final class TranscodedResponse implements AnswerTranslation {
         }
     }
 
-    private void failed(CallProblem problem, Answer to) {
+    private void failed(CallProblem problem, Response to) {
         byte[] json = problem.json();
         if (begun) {
             to.body(form.error(json));
@@ -182,7 +182,7 @@ final class TranscodedResponse implements AnswerTranslation {
         to.end();
     }
 
-    private void whole(byte[] bytes, Answer to) {
+    private void whole(byte[] bytes, Response to) {
         if (bytes.length <= SMALL) {
             written(bytes).send(to);
             return;
@@ -199,7 +199,7 @@ final class TranscodedResponse implements AnswerTranslation {
 
     /** A prepared response, computed on the loop or a worker. */
     private interface DeferredJson {
-        void send(Answer to);
+        void send(Response to);
     }
 
     private DeferredJson written(byte[] bytes) {
@@ -222,8 +222,8 @@ final class TranscodedResponse implements AnswerTranslation {
 
     /** {@code google.api.HttpBody}: {@code content_type} is 1, {@code data} 2. */
     private DeferredJson raw(Message message) {
-        Message body = binding.answer().isPresent()
-                ? (Message) message.getField(binding.answer().get())
+        Message body = binding.response().isPresent()
+                ? (Message) message.getField(binding.response().get())
                 : message;
         String type = (String) body.getField(body.getDescriptorForType().findFieldByNumber(1));
         ByteString data = (ByteString) body.getField(body.getDescriptorForType().findFieldByNumber(2));
@@ -235,21 +235,21 @@ final class TranscodedResponse implements AnswerTranslation {
         return !text.isBlank() && text.chars().allMatch(c -> c >= ' ' && c < 0x7f);
     }
 
-    private void whole(String contentType, byte[] body, Answer to) {
+    private void whole(String contentType, byte[] body, Response to) {
         to.head(OK, lines(contentType, body.length, ""));
         to.body(body);
         to.end();
     }
 
-    private void bad(String why, Answer to) {
+    private void bad(String why, Response to) {
         if (begun) {
             to.abort();
             return;
         }
-        problem(BAD_ANSWER.withDetail(why), to);
+        problem(BAD_RESPONSE.withDetail(why), to);
     }
 
-    private void problem(Problem problem, Answer to) {
+    private void problem(Problem problem, Response to) {
         byte[] json = CallProblem.json(problem, requestId);
         head = CallMetadata.of(new byte[0]);
         to.head(problem.status(), lines(CallProblem.CONTENT_TYPE, json.length, ""));

@@ -32,7 +32,7 @@ public final class WebBodyFilter implements Filter {
         byte[] decoded = body == null ? null : WebText.decode(body);
         if (decoded == null) {
             exchange.deny(GrpcProblems.NOT_BASE64);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         exchange.body().replace(decoded);
         return Outcome.CONTINUE;

@@ -27,17 +27,17 @@ public final class WebCallFilter implements Filter {
         if (type == null) {
             return Outcome.CONTINUE;
         }
-        GrpcWebForm form = type.answer(head);
+        GrpcWebForm form = type.response(head);
         Problem problem = exchange.request().beginGrpcWeb(form);
         if (problem != null) {
             exchange.deny(problem);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         for (HeaderName name : CLIENTS_OWN) {
             exchange.request().removeClientHeader(name);
         }
         exchange.request().addLines(("Content-Type: " + type.grpc() + "\r\n").getBytes(StandardCharsets.US_ASCII));
-        exchange.response().translate(() -> new WebAnswer(form));
+        exchange.response().translate(() -> new WebResponse(form));
         return Outcome.CONTINUE;
     }
 
@@ -45,27 +45,27 @@ public final class WebCallFilter implements Filter {
      * A gRPC-Web response (PROTOCOL-WEB). Messages pass through and trailers become a final frame, even without a
      * message, because browsers expose few headers and no trailers. In text mode each part is a complete Base64 chunk.
      */
-    static final class WebAnswer implements AnswerTranslation {
+    static final class WebResponse implements AnswerTranslation {
         private static final int OK = 200;
 
         private final GrpcWebForm form;
 
-        WebAnswer(GrpcWebForm form) {
+        WebResponse(GrpcWebForm form) {
             this.form = form;
         }
 
         @Override
-        public void onHead(ParsedResponse answer, Answer to) {
-            CallMetadata head = CallMetadata.of(answer);
-            boolean good = answer.status() == OK && head.isGrpc();
+        public void onHead(ParsedResponse response, Response to) {
+            CallMetadata head = CallMetadata.of(response);
+            boolean good = response.status() == OK && head.isGrpc();
             String others = good ? head.others() : "";
             to.head(
                     OK,
                     ("Content-Type: " + form.contentType() + "\r\n" + others).getBytes(StandardCharsets.ISO_8859_1));
             if (!good) {
-                GrpcCode code = GrpcCode.ofHttp(answer.status());
+                GrpcCode code = GrpcCode.ofHttp(response.status());
                 finish(
-                        GrpcMessage.lines(code, "The upstream response is not gRPC: HTTP status " + answer.status()),
+                        GrpcMessage.lines(code, "The upstream response is not gRPC: HTTP status " + response.status()),
                         to);
             } else if (head.code() != null) {
                 finish(head.status(), to);
@@ -73,12 +73,12 @@ public final class WebCallFilter implements Filter {
         }
 
         @Override
-        public void onData(byte[] data, Answer to) {
+        public void onData(byte[] data, Response to) {
             to.body(form.part(data));
         }
 
         @Override
-        public void onEnd(byte[] trailers, Answer to) {
+        public void onEnd(byte[] trailers, Response to) {
             CallMetadata fields = CallMetadata.of(trailers);
             String status = fields.code() == null
                     ? GrpcMessage.lines(GrpcCode.UNKNOWN, "The upstream sent no gRPC status")
@@ -100,7 +100,7 @@ public final class WebCallFilter implements Filter {
             return lower.toString();
         }
 
-        private void finish(String lines, Answer to) {
+        private void finish(String lines, Response to) {
             to.body(form.trailers(lines));
             to.end();
         }
@@ -145,7 +145,7 @@ public final class WebCallFilter implements Filter {
         }
 
         /** Follows {@code Accept}, or else the request's own format. */
-        GrpcWebForm answer(RequestHead head) {
+        GrpcWebForm response(RequestHead head) {
             boolean asText = MediaChoice.accepts(head, TEXT) || text && !MediaChoice.accepts(head, BINARY);
             return new GrpcWebForm((asText ? TEXT : BINARY) + '+' + (messages.isEmpty() ? USUAL : messages), asText);
         }

@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** What a translation says, held against the order in which it may. */
-final class Collected implements AnswerTranslation.Answer {
+final class Collected implements AnswerTranslation.Response {
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private int status;
     private String lines = "";

@@ -3,7 +3,7 @@ package io.weir.policy.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weir.policy.grpc.WebBodyFilter.WebText;
-import io.weir.policy.grpc.WebCallFilter.WebAnswer;
+import io.weir.policy.grpc.WebCallFilter.WebResponse;
 import io.weir.policy.grpc.WebCallFilter.WebType;
 import io.weir.protocol.grpc.GrpcFrames;
 import io.weir.protocol.grpc.GrpcWebForm;
@@ -20,8 +20,8 @@ final class WebAnswerTest {
     private static final String GRPC = "content-type: application/grpc";
     private final Collected told = new Collected();
 
-    private static WebAnswer answer(boolean text) {
-        return new WebAnswer(new GrpcWebForm("application/grpc-web+proto", text));
+    private static WebResponse answer(boolean text) {
+        return new WebResponse(new GrpcWebForm("application/grpc-web+proto", text));
     }
 
     private static String trailersOf(byte[] body, int from) {
@@ -35,13 +35,13 @@ final class WebAnswerTest {
 
     @Test
     void messagesStayAndTrailersAreAFrameAtTheEnd() {
-        WebAnswer answer = answer(false);
-        answer.onHead(Collected.head(200, GRPC, "x-a: 1", "content-length: 7"), told);
+        WebResponse response = answer(false);
+        response.onHead(Collected.head(200, GRPC, "x-a: 1", "content-length: 7"), told);
         assertThat(told.lines()).isEqualTo("Content-Type: application/grpc-web+proto\r\nx-a: 1\r\n");
         byte[] frame = GrpcFrames.frame(0, new byte[] {1, 2});
-        answer.onData(frame, told);
+        response.onData(frame, told);
         assertThat(told.bytes()).isEqualTo(frame);
-        answer.onEnd(Collected.trailers("grpc-status: 0", "X-More: Yes: No"), told);
+        response.onEnd(Collected.trailers("grpc-status: 0", "X-More: Yes: No"), told);
         assertThat(trailersOf(told.bytes(), frame.length)).isEqualTo("grpc-status: 0\r\nx-more: Yes: No\r\n");
         assertThat(told.isOver()).isTrue();
     }
@@ -64,20 +64,20 @@ final class WebAnswerTest {
 
     @Test
     void anEndWithoutACodeIsOne() {
-        WebAnswer answer = answer(false);
-        answer.onHead(Collected.head(200, GRPC), told);
-        answer.onEnd(new byte[0], told);
+        WebResponse response = answer(false);
+        response.onHead(Collected.head(200, GRPC), told);
+        response.onEnd(new byte[0], told);
         assertThat(trailersOf(told.bytes(), 0)).startsWith("grpc-status: 2\r\n");
     }
 
     @Test
     void asTextEachPartIsAPieceOfItsOwn() {
-        WebAnswer answer = answer(true);
-        answer.onHead(Collected.head(200, GRPC), told);
-        answer.onData(new byte[] {0}, told);
-        answer.onData(new byte[] {0, 0}, told);
+        WebResponse response = answer(true);
+        response.onHead(Collected.head(200, GRPC), told);
+        response.onData(new byte[] {0}, told);
+        response.onData(new byte[] {0, 0}, told);
         assertThat(told.text()).isEqualTo("AA==AAA=");
-        answer.onEnd(Collected.trailers("grpc-status: 0"), told);
+        response.onEnd(Collected.trailers("grpc-status: 0"), told);
         byte[] decoded = Objects.requireNonNull(WebText.decode(told.bytes()));
         assertThat(decoded).startsWith(0, 0, 0);
         assertThat(trailersOf(decoded, 3)).isEqualTo("grpc-status: 0\r\n");

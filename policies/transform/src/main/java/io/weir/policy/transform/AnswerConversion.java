@@ -25,10 +25,10 @@ final class AnswerConversion implements AnswerTranslation {
     private final int mostBytes;
     private final BoundedWork workers;
     private final String requestId;
-    private @Nullable ConversionHead answer;
+    private @Nullable ConversionHead response;
     private @Nullable Conversion conversion;
     private @Nullable ByteArrayOutputStream body;
-    private @Nullable StreamedBody<Answer> stream;
+    private @Nullable StreamedBody<Response> stream;
 
     /** @param head whether the request is HEAD */
     AnswerConversion(ConversionPlan plan, boolean head, int mostBytes, BoundedWork workers, String requestId) {
@@ -40,9 +40,9 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     @Override
-    public void onHead(ParsedResponse said, Answer to) {
+    public void onHead(ParsedResponse said, Response to) {
         ConversionHead lines = ConversionHead.of(said);
-        answer = lines;
+        response = lines;
         boolean empty = lines.status() == 204 || lines.status() == 304;
         Conversion found = lines.status() == 206 ? null : plan.conversion(lines);
         if (found == null) {
@@ -54,7 +54,8 @@ final class AnswerConversion implements AnswerTranslation {
                     bytes("Content-Type: " + found.contentType() + "\r\n" + lines.others() + plan.vary()));
         } else if (lines.coded()) {
             problem(
-                    TransformProblems.BAD_ANSWER.withDetail("The response has a content coding that was not requested"),
+                    TransformProblems.BAD_RESPONSE.withDetail(
+                            "The response has a content coding that was not requested"),
                     to);
         } else if (found.streaming().isPresent()) {
             conversion = found;
@@ -68,9 +69,9 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     @Override
-    public void onData(byte[] data, Answer to) {
+    public void onData(byte[] data, Response to) {
         ByteArrayOutputStream all = body;
-        StreamedBody<Answer> pieces = stream;
+        StreamedBody<Response> pieces = stream;
         if (pieces != null) {
             pieces.add(data);
         } else if (all == null) {
@@ -84,17 +85,17 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     @Override
-    public boolean processMore(Answer to) {
-        StreamedBody<Answer> pieces = stream;
+    public boolean processMore(Response to) {
+        StreamedBody<Response> pieces = stream;
         return pieces != null && pieces.convertNext(to);
     }
 
     @Override
-    public void onEnd(byte[] trailers, Answer to) {
+    public void onEnd(byte[] trailers, Response to) {
         ByteArrayOutputStream all = body;
-        ConversionHead lines = answer;
+        ConversionHead lines = response;
         Conversion known = conversion;
-        StreamedBody<Answer> pieces = stream;
+        StreamedBody<Response> pieces = stream;
         if (pieces != null) {
             pieces.end(to);
         } else if (all == null || lines == null || known == null) {
@@ -108,7 +109,7 @@ final class AnswerConversion implements AnswerTranslation {
         body = null;
     }
 
-    private void whole(Conversion known, byte[] bytes, int status, Answer to) {
+    private void whole(Conversion known, byte[] bytes, int status, Response to) {
         if (bytes.length <= known.mostOnLoop()) {
             converted(known, bytes, status).send(to);
             return;
@@ -125,7 +126,7 @@ final class AnswerConversion implements AnswerTranslation {
 
     /** A prepared response, computed on the loop or a worker. */
     private interface DeferredConversion {
-        void send(Answer to);
+        void send(Response to);
     }
 
     private DeferredConversion converted(Conversion known, byte[] bytes, int status) {
@@ -133,12 +134,12 @@ final class AnswerConversion implements AnswerTranslation {
             Conversion.Converted result = known.convert(bytes, status);
             return to -> send(result, to);
         } catch (BodyFault e) {
-            return to -> problem(TransformProblems.ofAnswer(e), to);
+            return to -> problem(TransformProblems.ofResponse(e), to);
         }
     }
 
-    private void send(Conversion.Converted result, Answer to) {
-        ConversionHead lines = answer;
+    private void send(Conversion.Converted result, Response to) {
+        ConversionHead lines = response;
         String others = lines == null ? "" : lines.others();
         String own = "Content-Type: " + result.contentType() + "\r\nContent-Length: " + result.body().length + "\r\n";
         to.head(result.status(), bytes(own + others + plan.vary()));
@@ -147,10 +148,10 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     /** Callbacks for a streamed conversion. */
-    private final class Side implements StreamedBody.Side<Answer> {
+    private final class Side implements StreamedBody.Side<Response> {
         @Override
-        public void begin(Answer to) {
-            ConversionHead lines = answer;
+        public void begin(Response to) {
+            ConversionHead lines = response;
             Conversion known = conversion;
             if (lines != null && known != null) {
                 String type = "Content-Type: " + known.contentType() + "\r\n";
@@ -160,12 +161,12 @@ final class AnswerConversion implements AnswerTranslation {
 
         @Override
         public Problem problem(BodyFault fault) {
-            return TransformProblems.ofAnswer(fault);
+            return TransformProblems.ofResponse(fault);
         }
 
         /** Once output has started, an error can no longer change the status. */
         @Override
-        public void refuse(Problem problem, boolean begun, Answer to) {
+        public void refuse(Problem problem, boolean begun, Response to) {
             if (begun) {
                 to.abort();
             } else {
@@ -174,7 +175,7 @@ final class AnswerConversion implements AnswerTranslation {
         }
     }
 
-    private void problem(Problem problem, Answer to) {
+    private void problem(Problem problem, Response to) {
         byte[] json = ProblemText.json(problem, requestId);
         to.head(
                 problem.status(),

@@ -13,7 +13,7 @@ public interface BodyEdits {
 
     /** The response body edit, or null. Called on the loop before forwarding. */
     @Nullable
-    BodyEdit answer(FilterContext exchange);
+    BodyEdit response(FilterContext exchange);
 
     /** Edits one body. May run on a worker, so it must not access the exchange. */
     interface BodyEdit {

@@ -38,12 +38,12 @@ final class BodyStepsReader {
     private BodyStepsReader() {}
 
     /** Empty when there are none. */
-    static Optional<BodySteps> read(MappingReader fields, boolean ofAnswer) {
+    static Optional<BodySteps> read(MappingReader fields, boolean ofResponse) {
         if (!fields.has("body")) {
             return Optional.empty();
         }
         List<Step> steps = new ArrayList<>();
-        fields.items("body", STEPS, (item, at) -> step(fields.item(item, at, STEP), ofAnswer))
+        fields.items("body", STEPS, (item, at) -> step(fields.item(item, at, STEP), ofResponse))
                 .forEach(step -> step.ifPresent(steps::add));
         if (fields.isEmptyList("body")) {
             fields.mistake("body", "is empty", "at least one step");
@@ -51,12 +51,12 @@ final class BodyStepsReader {
         return Optional.of(new BodySteps(steps));
     }
 
-    private static Optional<Step> step(MappingReader fields, boolean ofAnswer) {
+    private static Optional<Step> step(MappingReader fields, boolean ofResponse) {
         Optional<Edit> patch = PatchReader.read(fields);
         Optional<Edit> merge = merge(fields);
         Optional<Edit> project = fields.value("project", ValueParsers::any, "an expression in JSONata")
                 .map(text -> project(fields, text));
-        List<Statuses> when = ofAnswer
+        List<Statuses> when = ofResponse
                 ? fields.child("when", RewriteReader.WHEN)
                         .map(RewriteReader::when)
                         .orElse(SUCCESS_STATUSES)

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 /** The edits of a transform policy, compiled. Thread-safe. */
 public final class PolicyBodyEdits implements BodyEdits {
     private final @Nullable EditSteps request;
-    private final @Nullable EditSteps answer;
+    private final @Nullable EditSteps response;
 
-    private PolicyBodyEdits(@Nullable EditSteps request, @Nullable EditSteps answer) {
+    private PolicyBodyEdits(@Nullable EditSteps request, @Nullable EditSteps response) {
         this.request = request;
-        this.answer = answer;
+        this.response = response;
     }
 
     /** Empty when the policy has none. */
     public static Optional<BodyEdits> of(Transform policy) {
         Optional<BodySteps> requests = policy.request().flatMap(Transform.Request::body);
-        Optional<BodySteps> answers = policy.response().flatMap(Transform.Response::body);
-        return requests.isEmpty() && answers.isEmpty()
+        Optional<BodySteps> responses = policy.response().flatMap(Transform.Response::body);
+        return requests.isEmpty() && responses.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new PolicyBodyEdits(steps(requests, policy), steps(answers, policy)));
+                : Optional.of(new PolicyBodyEdits(steps(requests, policy), steps(responses, policy)));
     }
 
     private static @Nullable EditSteps steps(Optional<BodySteps> steps, Transform policy) {
@@ -36,7 +36,7 @@ public final class PolicyBodyEdits implements BodyEdits {
     }
 
     @Override
-    public @Nullable BodyEdit answer(FilterContext exchange) {
-        return answer == null ? null : answer.bind(exchange);
+    public @Nullable BodyEdit response(FilterContext exchange) {
+        return response == null ? null : response.bind(exchange);
     }
 }

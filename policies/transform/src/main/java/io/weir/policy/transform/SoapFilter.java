@@ -93,7 +93,7 @@ final class SoapFilter implements Filter {
             exchange.request().removeClientHeader(ACTION);
             exchange.request().setHeader(ACCEPT, "application/soap+xml");
         }
-        List<BodyEdit> changes = TransformFilter.answerEdits(edits, exchange);
+        List<BodyEdit> changes = TransformFilter.responseEdits(edits, exchange);
         String id = exchange.requestId();
         ConversionPlan plan = new Plan(changes, id);
         exchange.response().translate(() -> new AnswerConversion(plan, false, mostBytes, workers, id));
@@ -104,7 +104,7 @@ final class SoapFilter implements Filter {
     private Outcome refuse(FilterContext exchange, Problem problem) {
         if (!soapClients) {
             exchange.deny(problem);
-            return Outcome.ANSWERED;
+            return Outcome.RESPONDED;
         }
         try {
             Conversion.Converted fault = conversions.fault(problem);
@@ -112,7 +112,7 @@ final class SoapFilter implements Filter {
         } catch (BodyFault e) {
             exchange.deny(problem);
         }
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     private final class Plan implements ConversionPlan {
@@ -131,10 +131,10 @@ final class SoapFilter implements Filter {
                     type == null ? null : BodyFormat.of(type.essence()).orElse(null);
             if (soapClients) {
                 boolean told = format == BodyFormat.JSON || head.status() >= 400 || head.status() == 204;
-                return told ? conversions.toAnswer(type == null ? "" : type.charset(), changes) : null;
+                return told ? conversions.toResponse(type == null ? "" : type.charset(), changes) : null;
             }
             return type != null && format == BodyFormat.XML
-                    ? conversions.fromAnswer(type.charset(), changes, requestId)
+                    ? conversions.fromResponse(type.charset(), changes, requestId)
                     : null;
         }
 
@@ -209,7 +209,7 @@ final class SoapFilter implements Filter {
         }
 
         /** Converts a SOAP response to JSON, and a fault to a problem. */
-        Conversion fromAnswer(String charset, List<BodyEdit> edits, String requestId) {
+        Conversion fromResponse(String charset, List<BodyEdit> edits, String requestId) {
             return new SoapConversion(JSON) {
                 @Override
                 public Converted convert(byte[] body, int status) throws BodyFault {
@@ -260,7 +260,7 @@ final class SoapFilter implements Filter {
         }
 
         /** Converts a JSON response to SOAP, and an error to a fault. */
-        Conversion toAnswer(String charset, List<BodyEdit> edits) {
+        Conversion toResponse(String charset, List<BodyEdit> edits) {
             return new SoapConversion(contentType()) {
                 @Override
                 public Converted convert(byte[] body, int status) throws BodyFault {

@@ -77,13 +77,13 @@ public final class TransformFilter implements Filter {
 
     /** Returns null if a format acceptable to the client is available. */
     private @Nullable Problem prepareResponse(FilterContext exchange) {
-        List<BodyEdit> changes = answerEdits(edits, exchange);
+        List<BodyEdit> changes = responseEdits(edits, exchange);
         Transform.Response offer = response;
         if (offer == null && changes.isEmpty()) {
             return null;
         }
         ConversionPlan plan =
-                offer == null ? new NegotiatedAnswer(formats, "", "", changes) : plan(exchange, offer, changes);
+                offer == null ? new NegotiatedResponse(formats, "", "", changes) : plan(exchange, offer, changes);
         if (plan == null) {
             return TransformProblems.NOT_ACCEPTABLE.withDetail(
                     "Available media types: " + String.join(", ", offer == null ? List.of() : offer.offer()));
@@ -107,7 +107,7 @@ public final class TransformFilter implements Filter {
             return null;
         }
         exchange.request().setHeader(ACCEPT, offer.from());
-        return new NegotiatedAnswer(formats, offer.offer().get(chosen), offer.from(), changes);
+        return new NegotiatedResponse(formats, offer.offer().get(chosen), offer.from(), changes);
     }
 
     private Outcome body(FilterContext exchange) {
@@ -155,10 +155,10 @@ public final class TransformFilter implements Filter {
     }
 
     /** In reverse order. */
-    static List<BodyEdit> answerEdits(List<BodyEdits> edits, FilterContext exchange) {
+    static List<BodyEdit> responseEdits(List<BodyEdits> edits, FilterContext exchange) {
         List<BodyEdit> changes = new ArrayList<>(edits.size());
         for (int i = edits.size() - 1; i >= 0; i--) {
-            BodyEdit edit = edits.get(i).answer(exchange);
+            BodyEdit edit = edits.get(i).response(exchange);
             if (edit != null) {
                 changes.add(edit);
             }
@@ -192,7 +192,7 @@ public final class TransformFilter implements Filter {
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /**
@@ -201,7 +201,7 @@ public final class TransformFilter implements Filter {
      * @param chosen empty if no formats are offered, and the response keeps its type
      * @param edits applied in order
      */
-    private record NegotiatedAnswer(Formats formats, String chosen, String from, List<BodyEdit> edits)
+    private record NegotiatedResponse(Formats formats, String chosen, String from, List<BodyEdit> edits)
             implements ConversionPlan {
         private static final String PROBLEM_JSON = "application/problem+json";
         private static final String PROBLEM_XML = "application/problem+xml";

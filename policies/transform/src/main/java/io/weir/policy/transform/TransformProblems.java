@@ -11,12 +11,12 @@ final class TransformProblems {
     static final Problem OVERLOADED = Problem.of(503, "overloaded", "Too many bodies are waiting to be converted");
     static final Problem TOO_LARGE =
             Problem.of(502, "answer-too-large", "The upstream response is too large to convert");
-    static final Problem BAD_ANSWER = Problem.of(502, "bad-answer", "The upstream response cannot be converted");
+    static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "The upstream response cannot be converted");
 
     private TransformProblems() {}
 
     /** The problem for a faulty backend response. */
-    static Problem ofAnswer(BodyFault fault) {
-        return BAD_ANSWER.withDetail(fault.problem().detail());
+    static Problem ofResponse(BodyFault fault) {
+        return BAD_RESPONSE.withDetail(fault.problem().detail());
     }
 }

@@ -62,7 +62,7 @@ final class BodyCheckRunner {
             return Filter.Outcome.CONTINUE;
         }
         exchange.deny(problem);
-        return Filter.Outcome.ANSWERED;
+        return Filter.Outcome.RESPONDED;
     }
 
     /** Validates a complete body, on a loop or a worker, without I/O. Thread-safe. */

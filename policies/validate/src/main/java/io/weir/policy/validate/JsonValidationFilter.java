@@ -51,7 +51,7 @@ final class JsonValidationFilter implements Filter {
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /**

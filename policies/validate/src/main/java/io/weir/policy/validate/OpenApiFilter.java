@@ -83,7 +83,7 @@ final class OpenApiFilter implements Filter {
 
     private static Outcome deny(FilterContext exchange, Problem problem) {
         exchange.deny(problem);
-        return Outcome.ANSWERED;
+        return Outcome.RESPONDED;
     }
 
     /** The parameter values of one request, as strings. Single use. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A compiled template. Immutable. */
 public final class CompiledTemplate {
-    private static final VariableResolver OF_ANSWER = exchange -> null;
+    private static final VariableResolver OF_RESPONSE = exchange -> null;
 
     private final EncodingContext encoding;
     private final Template.Part[] parts;
@@ -31,7 +31,7 @@ public final class CompiledTemplate {
 
     private final VariableResolver[] sources;
     private final HeaderName[] fields;
-    private final boolean ofAnswer;
+    private final boolean ofResponse;
 
     private CompiledTemplate(List<Template.Part> list, EncodingContext landing) {
         this.encoding = landing;
@@ -39,16 +39,16 @@ public final class CompiledTemplate {
         literals = new String[parts.length];
         sources = new VariableResolver[parts.length];
         fields = new HeaderName[parts.length];
-        boolean answers = false;
+        boolean responses = false;
         for (int i = 0; i < parts.length; i++) {
             literals[i] = parts[i] instanceof Template.Text text ? landing.literal(text.text()) : "";
             Variable variable = parts[i] instanceof Template.Filled filled ? filled.variable() : null;
             boolean later = variable != null && variable.kind().requiresResponse();
-            answers |= later;
-            sources[i] = variable == null || later ? OF_ANSWER : VariableResolver.of(variable);
+            responses |= later;
+            sources[i] = variable == null || later ? OF_RESPONSE : VariableResolver.of(variable);
             fields[i] = HeaderName.of(variable == null ? "" : variable.name());
         }
-        ofAnswer = answers;
+        ofResponse = responses;
     }
 
     public static CompiledTemplate of(Template template, EncodingContext landing) {
@@ -118,7 +118,7 @@ public final class CompiledTemplate {
      * @throws TemplateValueException if a value is invalid in this context
      */
     public Bound bind(FilterContext exchange) throws TemplateValueException {
-        if (!ofAnswer) {
+        if (!ofResponse) {
             return new Bound(this, new String[] {fill(exchange)});
         }
         @Nullable String[] known = new String[parts.length];
@@ -133,13 +133,13 @@ public final class CompiledTemplate {
     /** A response template with one exchange's request variables resolved. */
     public record Bound(CompiledTemplate of, @Nullable String[] known) {
         /** Null when something is missing. */
-        public @Nullable String fill(ParsedResponse answer) {
-            if (!of.ofAnswer) {
+        public @Nullable String fill(ParsedResponse response) {
+            if (!of.ofResponse) {
                 return known[0];
             }
             StringBuilder text = new StringBuilder();
             for (int i = 0; i < known.length; i++) {
-                String value = known[i] == null && of.sources[i] == OF_ANSWER ? of.ofAnswer(i, answer) : known[i];
+                String value = known[i] == null && of.sources[i] == OF_RESPONSE ? of.ofResponse(i, response) : known[i];
                 if (value == null) {
                     return null;
                 }
@@ -149,24 +149,24 @@ public final class CompiledTemplate {
         }
     }
 
-    private @Nullable String ofAnswer(int part, ParsedResponse answer) {
+    private @Nullable String ofResponse(int part, ParsedResponse response) {
         Template.Filled filled = (Template.Filled) parts[part];
         String value = filled.variable().kind() == Variable.Kind.RESPONSE_STATUS
-                ? String.valueOf(answer.status())
-                : field(answer, fields[part]);
+                ? String.valueOf(response.status())
+                : field(response, fields[part]);
         String taken = value == null ? filled.otherwise().map(encoding::literal).orElse(null) : value;
         return taken == null ? null : encoding.encode(filled.variable().kind(), taken);
     }
 
     /** Repeated headers are comma-joined. */
-    private static @Nullable String field(ParsedResponse answer, HeaderName name) {
-        HeaderTable fields = answer.headers();
+    private static @Nullable String field(ParsedResponse response, HeaderName name) {
+        HeaderTable fields = response.headers();
         String found = null;
         for (int field = 0; field < fields.count(); field++) {
-            if (name.matches(answer.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
+            if (name.matches(response.buffer(), fields.nameStart(field), fields.nameEnd(field))) {
                 int start = fields.valueStart(field);
-                String value =
-                        new String(answer.buffer(), start, fields.valueEnd(field) - start, StandardCharsets.ISO_8859_1);
+                String value = new String(
+                        response.buffer(), start, fields.valueEnd(field) - start, StandardCharsets.ISO_8859_1);
                 found = found == null ? value : found + ", " + value;
             }
         }

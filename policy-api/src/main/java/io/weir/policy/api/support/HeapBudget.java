@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A heap budget for data whose volume clients and backends control, so that they cannot exhaust the heap. Thread-safe. */
 public final class HeapBudget {
     /** For responses being received into the caches. */
-    public static final HeapBudget ARRIVING_ANSWERS = new HeapBudget();
+    public static final HeapBudget ARRIVING_RESPONSES = new HeapBudget();
 
     /** For request bodies buffered for filters. */
     public static final HeapBudget COLLECTED_BODIES = new HeapBudget();

@@ -65,8 +65,8 @@ final class CodeExchange {
             LoginTicket ticket,
             Executor loop,
             Consumer<LoginResult> then) {
-        Map<String, Object> answer = reply == null ? null : StrictJson.object(reply.body());
-        if (answer == null || !(answer.get("id_token") instanceof String idToken)) {
+        Map<String, Object> response = reply == null ? null : StrictJson.object(reply.body());
+        if (response == null || !(response.get("id_token") instanceof String idToken)) {
             boolean refused = failure != null && ProviderClient.isRejection(failure);
             if (!refused) {
                 LOG.warn(
@@ -78,8 +78,8 @@ final class CodeExchange {
             return;
         }
         byte[] token = idToken.getBytes(StandardCharsets.ISO_8859_1);
-        String scope = Claims.text(answer, "scope");
-        String refreshToken = Claims.text(answer, "refresh_token");
+        String scope = Claims.text(response, "scope");
+        String refreshToken = Claims.text(response, "refresh_token");
         Outcome now = idTokens.verify(
                 Sha256.of(token), token, loop, outcome -> then.accept(ended(outcome, scope, refreshToken, ticket)));
         if (now != null) {

@@ -91,10 +91,10 @@ public final class OidcAdminRoles implements AdminIssuer {
         if (outcome != null) {
             later.complete(outcome);
         }
-        return later.thenApply(this::answer);
+        return later.thenApply(this::response);
     }
 
-    private Result answer(TokenValidator.Outcome outcome) {
+    private Result response(TokenValidator.Outcome outcome) {
         if (outcome instanceof TokenValidator.Outcome.Good good) {
             return holder(good.token());
         }

@@ -161,20 +161,20 @@ final class SessionRefresh {
     }
 
     private CompletionStage<RefreshResult> refreshed(SessionToken session, HttpCalls.Reply reply, Executor loop) {
-        Map<String, Object> answer = StrictJson.object(reply.body());
-        if (answer == null) {
+        Map<String, Object> response = StrictJson.object(reply.body());
+        if (response == null) {
             return CompletableFuture.failedFuture(new IOException("the token response is invalid"));
         }
-        String next = Claims.text(answer, "refresh_token");
+        String next = Claims.text(response, "refresh_token");
         String token = next.isEmpty() ? session.refreshToken() : next;
-        return claims(answer, loop).thenApply(claims -> {
+        return claims(response, loop).thenApply(claims -> {
             if (claims == null) {
                 return renewed(session, session.claims(), token);
             }
             if (!Claims.text(session.claims(), "sub").equals(Claims.text(claims, "sub"))) {
                 return RefreshResult.OVER; // OpenID Connect Core §5.3.2, §12.2
             }
-            Map<String, Object> kept = new HashMap<>(SessionClaims.of(policy, claims, Claims.text(answer, "scope")));
+            Map<String, Object> kept = new HashMap<>(SessionClaims.of(policy, claims, Claims.text(response, "scope")));
             Object id = session.claims().get(ProviderSessions.ID);
             if (id != null) {
                 kept.putIfAbsent(ProviderSessions.ID, id);
@@ -192,12 +192,12 @@ final class SessionRefresh {
     }
 
     /** The claims of the new ID token, or else from user info; null if there are no new claims. */
-    private CompletionStage<@Nullable Map<String, Object>> claims(Map<String, Object> answer, Executor loop) {
+    private CompletionStage<@Nullable Map<String, Object>> claims(Map<String, Object> response, Executor loop) {
         Optional<URI> userInfo = provider.get().flatMap(ProviderMetadata::userInfo);
-        if (answer.get("id_token") instanceof String idToken) {
+        if (response.get("id_token") instanceof String idToken) {
             return verified(idToken.getBytes(StandardCharsets.ISO_8859_1), loop);
         }
-        if (userInfo.isEmpty() || !(answer.get("access_token") instanceof String accessToken)) {
+        if (userInfo.isEmpty() || !(response.get("access_token") instanceof String accessToken)) {
             return CompletableFuture.completedFuture(null);
         }
         HttpCalls.Call call = new HttpCalls.Call(

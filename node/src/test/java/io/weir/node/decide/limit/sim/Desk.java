@@ -106,14 +106,14 @@ final class Desk {
             stoppedNanos = now;
         }
         Optional<Pong> pong = owner == null ? Optional.empty() : hear(pings, owner, now);
-        MemberHeartbeats.Reply answer = new MemberHeartbeats.Reply(
+        MemberHeartbeats.Reply reply = new MemberHeartbeats.Reply(
                 self.name(),
                 pings.sent(),
                 now,
                 pings.fenced(),
                 self.view().serves(pings.from().name()),
                 self.isRetired());
-        world.wire().send(self, pings.from(), () -> pings.from().desk().answered(answer, owner, pong, pings.report()));
+        world.wire().send(self, pings.from(), () -> pings.from().desk().answered(reply, owner, pong, pings.report()));
     }
 
     private Optional<Pong> hear(Pings pings, OwnerSeat owner, long now) {
@@ -131,13 +131,13 @@ final class Desk {
     }
 
     private void answered(
-            MemberHeartbeats.Reply answer, @Nullable OwnerSeat owner, Optional<Pong> pong, boolean report) {
+            MemberHeartbeats.Reply reply, @Nullable OwnerSeat owner, Optional<Pong> pong, boolean report) {
         long now = self.now();
-        world.trace(self, self, answer);
+        world.trace(self, self, reply);
         if (owner != null && pong.isEmpty()) {
             owner.outdated();
         }
-        pulse.onReply(world.slip().arriving(answer), now);
+        pulse.onReply(world.slip().arriving(reply), now);
         if (owner != null && report) {
             pong.ifPresent(held -> world.wire().send(self, self, () -> owner.answered(held)));
         }

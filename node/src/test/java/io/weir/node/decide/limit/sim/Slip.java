@@ -28,8 +28,8 @@ interface Slip {
     }
 
     /** As an answer to a ping arrives at the node of the owner. */
-    default MemberHeartbeats.Reply arriving(MemberHeartbeats.Reply answer) {
-        return answer;
+    default MemberHeartbeats.Reply arriving(MemberHeartbeats.Reply reply) {
+        return reply;
     }
 
     /** What a node says instead of this, in this order. */

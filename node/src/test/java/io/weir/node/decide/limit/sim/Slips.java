@@ -36,14 +36,14 @@ enum Slips implements Slip {
     /** A member counts as heard half a second later than the ping was sent that it answered. */
     AN_OWNER_DEDUCTS_WOKEN_SHARES_LATE {
         @Override
-        public MemberHeartbeats.Reply arriving(MemberHeartbeats.Reply answer) {
+        public MemberHeartbeats.Reply arriving(MemberHeartbeats.Reply reply) {
             return new MemberHeartbeats.Reply(
-                    answer.node(),
-                    answer.pingSent() + LATE,
-                    answer.pongSent(),
-                    answer.fenced(),
-                    answer.member(),
-                    answer.retired());
+                    reply.node(),
+                    reply.pingSent() + LATE,
+                    reply.pongSent(),
+                    reply.fenced(),
+                    reply.member(),
+                    reply.retired());
         }
     },
     /** The lease lives as long as it should, but from when the answer comes. */

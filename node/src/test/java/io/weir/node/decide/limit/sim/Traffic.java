@@ -96,8 +96,8 @@ final class Traffic {
         long now = node.now();
         LimitCell cell = cell(now);
         for (long i = 0; i < count; i++) {
-            long answer = waiting.isEmpty() ? cell.admit(now) : LimitCell.WAIT;
-            if (answer == LimitCell.WAIT) {
+            long reply = waiting.isEmpty() ? cell.admit(now) : LimitCell.WAIT;
+            if (reply == LimitCell.WAIT) {
                 long rest = count - i;
                 node.book().await(cell, rest);
                 for (long j = 0; j < rest; j++) {
@@ -106,7 +106,7 @@ final class Traffic {
                 node.attendSoon();
                 return;
             }
-            if (answer >= 0) {
+            if (reply >= 0) {
                 admitted();
             } else {
                 world.denied(node, key);
@@ -135,14 +135,14 @@ final class Traffic {
         long now = node.now();
         @Nullable LimitCell cell = node.book().table(key.limit()).find(key.bytes(), 0, key.bytes().length);
         while (cell != null && !waiting.isEmpty()) {
-            long answer = cell.admit(now);
-            if (answer == LimitCell.WAIT && now - waiting.element() < LimitCell.MAX_WAIT_NANOS) {
+            long reply = cell.admit(now);
+            if (reply == LimitCell.WAIT && now - waiting.element() < LimitCell.MAX_WAIT_NANOS) {
                 node.book().await(cell, 0);
                 return;
             }
             node.book().decided(cell, 1);
             waiting.remove();
-            if (answer >= 0) {
+            if (reply >= 0) {
                 admitted();
             } else {
                 world.denied(node, key);

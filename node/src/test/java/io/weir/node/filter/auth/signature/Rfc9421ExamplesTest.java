@@ -117,7 +117,7 @@ final class Rfc9421ExamplesTest {
 
     /** B.2.4 is an answer, which we do not verify; its signature shows what the algorithm is. */
     @Test
-    void theSignatureOfAnAnswerVerifiesOverItsBase() throws IOException {
+    void theSignatureOfAResponseVerifiesOverItsBase() throws IOException {
         String base = "\"@status\": 200\n\"content-type\": application/json\n"
                 + "\"content-digest\": sha-512=:mEWXIS7MaLRuGgxOBdODa3xqM1XdEvxoYhvlCFJ41QJgJc4GTsPp29l5oGX69wWdXymyU0rjJuahq4l5aGgfLQ==:\n"
                 + "\"content-length\": 23\n\"@signature-params\": (\"@status\" \"content-type\" \"content-digest\" \"content-length\")"

@@ -109,8 +109,8 @@ class RefreshedSessionsTest {
     }
 
     private String groups(TestGateway gateway) {
-        HttpResponse<String> answer = browser.script(url(gateway, "/"));
-        assertThat(answer.statusCode()).isEqualTo(200);
+        HttpResponse<String> response = browser.script(url(gateway, "/"));
+        assertThat(response.statusCode()).isEqualTo(200);
         WireMessage request = backend.request();
         assertThat(request.field("Cookie")).isEmpty();
         return request.field("X-Consumer-Groups").orElse("");

@@ -91,7 +91,7 @@ final class RenewedSessionTest {
     }
 
     @Test
-    void noCacheKeepsAnAnswerThatBringsTheNewCookie() {
+    void noCacheKeepsAResponseThatBringsTheNewCookie() {
         AuthenticateFilter filter = filter();
         String cookie = Objects.requireNonNull(providers.logins(OIDC).sessions().begin(Map.of("sub", "ann"), ""));
         String head = "GET /a HTTP/1.1\r\nHost: h\r\nCookie: weir-session=" + cookie;

@@ -35,7 +35,7 @@ public final class Storability {
      * @param setsCookie it sets a cookie that no directive excludes
      * @param validator it can be revalidated
      */
-    public record Answer(
+    public record Response(
             int status,
             CacheControl control,
             boolean expires,
@@ -45,16 +45,16 @@ public final class Storability {
             boolean validator) {}
 
     /** @param lifetime from {@link CacheFreshness#lifetime} */
-    public static Verdict of(CacheControl request, Answer answer, long lifetime) {
-        CacheControl control = answer.control();
+    public static Verdict of(CacheControl request, Response response, long lifetime) {
+        CacheControl control = response.control();
         if (request.noStore()) {
             return Verdict.REQUEST_NO_STORE;
         }
-        boolean understood = control.mustUnderstand() && isUnderstood(answer.status());
-        if (answer.status() < 200
-                || answer.status() == 206
-                || answer.status() == 304
-                || isAboutTheRequest(answer.status())
+        boolean understood = control.mustUnderstand() && isUnderstood(response.status());
+        if (response.status() < 200
+                || response.status() == 206
+                || response.status() == 304
+                || isAboutTheRequest(response.status())
                 || control.mustUnderstand() && !understood) {
             return Verdict.STATUS;
         }
@@ -64,13 +64,13 @@ public final class Storability {
         if (control.isPrivate()) {
             return Verdict.PRIVATE;
         }
-        if (answer.authorized() && !isShareable(control)) {
+        if (response.authorized() && !isShareable(control)) {
             return Verdict.AUTHORIZATION;
         }
-        if (answer.setsCookie()) {
+        if (response.setsCookie()) {
             return Verdict.SET_COOKIE;
         }
-        return answer.variesByAnything() ? Verdict.VARY_ANYTHING : useful(answer, lifetime);
+        return response.variesByAnything() ? Verdict.VARY_ANYTHING : useful(response, lifetime);
     }
 
     /** §3.5: directives that allow sharing a response to an authenticated request. */
@@ -78,14 +78,14 @@ public final class Storability {
         return control.mustRevalidate() || control.isPublic() || control.sMaxAge() >= 0;
     }
 
-    private static Verdict useful(Answer answer, long lifetime) {
-        CacheControl control = answer.control();
+    private static Verdict useful(Response response, long lifetime) {
+        CacheControl control = response.control();
         boolean told = control.isPublic()
-                || answer.expires()
+                || response.expires()
                 || control.maxAge() >= 0
                 || control.sMaxAge() >= 0
-                || isHeuristic(answer.status());
-        boolean reusable = lifetime > 0 || answer.validator() && answer.status() == 200;
+                || isHeuristic(response.status());
+        boolean reusable = lifetime > 0 || response.validator() && response.status() == 200;
         return told && reusable ? Verdict.STORE : Verdict.USELESS;
     }
 

@@ -58,7 +58,7 @@ final class StorabilityTest {
             long lifetime,
             Storability.Verdict verdict,
             String rule) {
-        Storability.Answer answer = new Storability.Answer(
+        Storability.Response response = new Storability.Response(
                 status,
                 CacheControl.parse(said),
                 facts.contains("e"),
@@ -67,7 +67,7 @@ final class StorabilityTest {
                 facts.contains("v"),
                 facts.contains("t"));
 
-        assertThat(Storability.of(CacheControl.parse(asked), answer, lifetime))
+        assertThat(Storability.of(CacheControl.parse(asked), response, lifetime))
                 .as(rule)
                 .isEqualTo(verdict);
     }
