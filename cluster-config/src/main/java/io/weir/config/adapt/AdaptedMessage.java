@@ -231,11 +231,11 @@ public final class AdaptedMessage {
         return value.deepCopy();
     }
 
-    private static int count(JsonNode value, int most) {
+    private static int count(JsonNode value, int max) {
         int count = 1;
         for (JsonNode child : value) {
-            count += child.isContainerNode() ? count(child, most - count) : 1;
-            if (count > most) {
+            count += child.isContainerNode() ? count(child, max - count) : 1;
+            if (count > max) {
                 return count;
             }
         }

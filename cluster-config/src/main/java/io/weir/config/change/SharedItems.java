@@ -32,16 +32,16 @@ public final class SharedItems {
     }
 
     private static <T> List<T> share(List<T> before, List<T> next, Function<T, String> nameOf) {
-        int most = Math.min(before.size(), next.size());
+        int max = Math.min(before.size(), next.size());
         int same = 0;
-        while (same < most && before.get(same).equals(next.get(same))) {
+        while (same < max && before.get(same).equals(next.get(same))) {
             same++;
         }
         if (same == before.size() && same == next.size()) {
             return before;
         }
         int end = 0;
-        while (end < most - same && before.get(before.size() - 1 - end).equals(next.get(next.size() - 1 - end))) {
+        while (end < max - same && before.get(before.size() - 1 - end).equals(next.get(next.size() - 1 - end))) {
             end++;
         }
         Map<String, T> known = new HashMap<>();

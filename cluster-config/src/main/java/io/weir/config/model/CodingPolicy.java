@@ -13,7 +13,7 @@ public sealed interface CodingPolicy extends Policy {
      * @param codings in order of preference
      * @param types lower-case media types: {@code type/subtype}, {@code type/*} or {@code type/*+suffix}
      * @param leastBytes responses with a smaller declared length are not compressed
-     * @param levels per coding, from 1 to {@link ContentCoding#mostLevel}
+     * @param levels per coding, from 1 to {@link ContentCoding#maxLevel}
      */
     record Compress(
             String name,

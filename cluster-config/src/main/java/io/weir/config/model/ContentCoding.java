@@ -12,12 +12,12 @@ public enum ContentCoding {
 
     private final String token;
     private final int level;
-    private final int most;
+    private final int max;
 
-    ContentCoding(String token, int level, int most) {
+    ContentCoding(String token, int level, int max) {
         this.token = token;
         this.level = level;
-        this.most = most;
+        this.max = max;
     }
 
     /** The {@code Content-Encoding} token. */
@@ -25,14 +25,14 @@ public enum ContentCoding {
         return token;
     }
 
-    /** The default level, from 1 to {@link #mostLevel}: a good ratio at low cost. */
+    /** The default level, from 1 to {@link #maxLevel}: a good ratio at low cost. */
     public int defaultLevel() {
         return level;
     }
 
     /** Higher levels would delay other requests too long. 0 if the coding is decode-only. */
-    public int mostLevel() {
-        return most;
+    public int maxLevel() {
+        return max;
     }
 
     /** Looks up a lower-case token; {@code x-gzip} is an alias of {@code gzip}. */

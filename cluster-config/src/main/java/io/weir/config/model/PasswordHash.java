@@ -89,10 +89,10 @@ public sealed interface PasswordHash {
         }
 
         /** Some libraries write {@code .} for {@code +}. */
-        private static Optional<byte[]> bytes(String base64, int least) {
+        private static Optional<byte[]> bytes(String base64, int min) {
             try {
                 byte[] bytes = Base64.getDecoder().decode(base64.replace('.', '+'));
-                return bytes.length >= least && bytes.length <= 64 ? Optional.of(bytes) : Optional.empty();
+                return bytes.length >= min && bytes.length <= 64 ? Optional.of(bytes) : Optional.empty();
             } catch (IllegalArgumentException malformed) {
                 return Optional.empty();
             }

@@ -37,13 +37,13 @@ final class AdaptationReader {
         Mistakes mistakes = fields.mistakes();
         int before = mistakes.count();
         String from = fields.required("from", ValueParsers::name, "the name of another version of this api", "");
-        int most = (int) NumberFields.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
+        int max = (int) NumberFields.size(fields, "max-body", Adaptation.BODY_BYTES, MIN_BODY, MAX_BODY);
         boolean file = fields.tree("examples") instanceof SyntaxNode.Scalar;
         List<AdaptationRule> request = rules(fields, "request", Side.REQUEST);
         List<MappingReader> places = new ArrayList<>();
         Adaptation adaptation = new Adaptation(
                 from,
-                most,
+                max,
                 request,
                 rules(fields, "response", Side.ANSWER),
                 rules(fields, "errors", Side.ANSWER),

@@ -51,7 +51,7 @@ final class CodingPolicyReader {
             if (!fields.has(field)) {
                 continue;
             }
-            levels.put(coding, NumberFields.integer(fields, field, coding.defaultLevel(), 1, coding.mostLevel()));
+            levels.put(coding, NumberFields.integer(fields, field, coding.defaultLevel(), 1, coding.maxLevel()));
             if (!codings.contains(coding)) {
                 fields.mistake(field, "is not listed in encodings", "levels only for the listed encodings");
             }
@@ -88,7 +88,7 @@ final class CodingPolicyReader {
     }
 
     private static Optional<ContentCoding> compressing(String text) {
-        return ContentCoding.of(text).filter(coding -> coding.mostLevel() > 0);
+        return ContentCoding.of(text).filter(coding -> coding.maxLevel() > 0);
     }
 
     private static Optional<String> mediaType(String text) {

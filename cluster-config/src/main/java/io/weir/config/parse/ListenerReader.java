@@ -68,11 +68,11 @@ final class ListenerReader {
 
     private static ListenerTimeouts timeouts(MappingReader fields) {
         ListenerTimeouts normal = ListenerTimeouts.DEFAULT;
-        Duration least = Duration.ofMillis(1);
+        Duration min = Duration.ofMillis(1);
         ListenerTimeouts timeouts = new ListenerTimeouts(
-                NumberFields.duration(fields, "head", normal.head(), least),
-                NumberFields.duration(fields, "idle", normal.idle(), least),
-                NumberFields.duration(fields, "body", normal.body(), least));
+                NumberFields.duration(fields, "head", normal.head(), min),
+                NumberFields.duration(fields, "idle", normal.idle(), min),
+                NumberFields.duration(fields, "body", normal.body(), min));
         fields.end();
         return timeouts;
     }

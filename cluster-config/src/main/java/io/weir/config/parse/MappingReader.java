@@ -309,11 +309,11 @@ public final class MappingReader {
                     .orElse(normal);
         }
 
-        public static Duration duration(MappingReader fields, String field, Duration normal, Duration least) {
-            String bound = least.isZero() ? "0 for none" : "at least " + Units.duration(least);
+        public static Duration duration(MappingReader fields, String field, Duration normal, Duration min) {
+            String bound = min.isZero() ? "0 for none" : "at least " + Units.duration(min);
             String expected = "a duration with its unit, e.g. 300ms, 5s or 1m; " + bound;
             return fields.value(
-                            field, text -> Units.duration(text).filter(value -> value.compareTo(least) >= 0), expected)
+                            field, text -> Units.duration(text).filter(value -> value.compareTo(min) >= 0), expected)
                     .orElse(normal);
         }
 

@@ -118,24 +118,24 @@ public final class RevisionReader {
         }
 
         private int commonStart(String next) {
-            int most = Math.min(text.length(), next.length());
+            int max = Math.min(text.length(), next.length());
             int at = 0;
-            while (at + BLOCK <= most && text.regionMatches(at, next, at, BLOCK)) {
+            while (at + BLOCK <= max && text.regionMatches(at, next, at, BLOCK)) {
                 at += BLOCK;
             }
-            while (at < most && text.charAt(at) == next.charAt(at)) {
+            while (at < max && text.charAt(at) == next.charAt(at)) {
                 at++;
             }
             return at;
         }
 
-        private int commonEnd(String next, int most) {
+        private int commonEnd(String next, int max) {
             int count = 0;
-            while (count + BLOCK <= most
+            while (count + BLOCK <= max
                     && text.regionMatches(text.length() - count - BLOCK, next, next.length() - count - BLOCK, BLOCK)) {
                 count += BLOCK;
             }
-            while (count < most && text.charAt(text.length() - 1 - count) == next.charAt(next.length() - 1 - count)) {
+            while (count < max && text.charAt(text.length() - 1 - count) == next.charAt(next.length() - 1 - count)) {
                 count++;
             }
             return count;

@@ -276,10 +276,10 @@ public final class ValueParsers {
     static boolean isNetwork(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);
-        int most = isV4(address) ? 32 : isV6(address) ? 128 : -1;
-        return most >= 0
+        int max = isV4(address) ? 32 : isV6(address) ? 128 : -1;
+        return max >= 0
                 && (slash < 0
-                        || ValueParsers.integer(text.substring(slash + 1), 0, most)
+                        || ValueParsers.integer(text.substring(slash + 1), 0, max)
                                 .isPresent());
     }
 }

@@ -30,13 +30,13 @@ final class AuditResource {
         String after = call.query("after").orElse("");
         String since = call.query("since").map(AuditResource::time).orElse("");
         Optional<String> who = call.query("who");
-        int most = call.number("limit", 1, MAX, USUALLY);
+        int max = call.number("limit", 1, MAX, USUALLY);
         List<AuditReport.Entry> entries = log.read(
                 after.compareTo(since) > 0 ? after : since,
                 entry -> who.isEmpty() || entry.who().equals(who.get()),
-                most);
+                max);
         String next =
-                entries.size() < most ? "" : entries.get(entries.size() - 1).id();
+                entries.size() < max ? "" : entries.get(entries.size() - 1).id();
         return AdminResponses.ok(new AuditReport(entries, next));
     }
 

@@ -133,7 +133,7 @@ final class CacheResource {
                 of.policy(),
                 of.entries(),
                 of.bytes(),
-                of.mostBytes(),
+                of.maxBytes(),
                 of.hits(),
                 of.stale(),
                 of.misses(),
@@ -151,7 +151,7 @@ final class CacheResource {
     }
 
     private static CachesReport.Disk disk(Caches.Disk of) {
-        return new CachesReport.Disk(of.on(), of.entries(), of.bytes(), of.mostBytes(), of.found(), of.corrupt());
+        return new CachesReport.Disk(of.on(), of.entries(), of.bytes(), of.maxBytes(), of.found(), of.corrupt());
     }
 
     private static CachesReport.Removed removed(Caches.Removed of) {

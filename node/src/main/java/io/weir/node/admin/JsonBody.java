@@ -40,7 +40,7 @@ final class JsonBody {
     }
 
     /** Reads with a custom size limit. */
-    static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, long most, String... fields) {
+    static CompletionStage<JsonBody> read(AdminRequest call, ActorSystem<?> system, long max, String... fields) {
         String type = call.request().entity().getContentType().mediaType().toString();
         if (!type.equals("application/json")) {
             throw new AdminException(AdminException.of(
@@ -51,7 +51,7 @@ final class JsonBody {
                     .report()
                     .at("Content-Type", "application/json"));
         }
-        return TextBody.read(call.request(), system, most).thenApply(text -> parse(text, List.of(fields)));
+        return TextBody.read(call.request(), system, max).thenApply(text -> parse(text, List.of(fields)));
     }
 
     static JsonBody parse(String text, List<String> fields) {
@@ -73,35 +73,35 @@ final class JsonBody {
         return new JsonBody(node);
     }
 
-    /** Text without control characters, of 1 to {@code most} characters. */
-    String text(String field, int most, String expected) {
-        return optional(field, most, expected)
+    /** Text without control characters, of 1 to {@code max} characters. */
+    String text(String field, int max, String expected) {
+        return optional(field, max, expected)
                 .orElseThrow(() -> AdminException.badRequest(field, "The field is missing.", expected));
     }
 
-    Optional<String> optional(String field, int most, String expected) {
+    Optional<String> optional(String field, int max, String expected) {
         JsonNode value = object.path(field);
         if (value.isMissingNode() || value.isNull()) {
             return Optional.empty();
         }
         String text = value.isTextual() ? value.textValue() : "";
-        if (text.isEmpty() || text.length() > most || text.chars().anyMatch(Character::isISOControl)) {
+        if (text.isEmpty() || text.length() > max || text.chars().anyMatch(Character::isISOControl)) {
             throw AdminException.badRequest(
                     field,
-                    "The value is not a string of 1 to " + most + " characters without control characters.",
+                    "The value is not a string of 1 to " + max + " characters without control characters.",
                     expected);
         }
         return Optional.of(text);
     }
 
     /** Text of several lines. */
-    String lines(String field, int most, String expected) {
+    String lines(String field, int max, String expected) {
         JsonNode value = object.path(field);
         if (!value.isTextual()
                 || value.textValue().isEmpty()
-                || value.textValue().length() > most) {
+                || value.textValue().length() > max) {
             throw AdminException.badRequest(
-                    field, "The value is not a string of 1 to " + most + " characters.", expected);
+                    field, "The value is not a string of 1 to " + max + " characters.", expected);
         }
         return value.textValue();
     }

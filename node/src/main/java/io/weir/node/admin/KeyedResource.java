@@ -52,14 +52,14 @@ final class KeyedResource {
     CompletionStage<HttpResponse> sessions(AdminRequest call) {
         call.allowQuery("upstream", "limit");
         String upstream = call.requiredQuery("upstream", "the name of an upstream");
-        int most = call.number("limit", 0, MAX_SESSIONS, USUAL_SESSIONS);
+        int max = call.number("limit", 0, MAX_SESSIONS, USUAL_SESSIONS);
         Upstream known = ports.config().live().document().upstreams().stream()
                 .filter(candidate -> candidate.name().equals(upstream))
                 .findFirst()
                 .orElseThrow(() -> AdminException.notFound(
                         "upstream", "There is no upstream \"" + upstream + "\".", "a name of GET /v1/upstreams"));
         return ports.sessions()
-                .sessions(upstream, most)
+                .sessions(upstream, max)
                 .thenApply(view -> AdminResponses.json(200, RedactedSessions.of(known, view)));
     }
 

@@ -41,8 +41,8 @@ final class RevocationResource {
         call.allowQuery("kind", "after", "limit");
         Optional<Kind> kind = call.query("kind").map(word -> kind(word));
         String after = call.query("after").orElse("");
-        int most = call.number("limit", 1, MAX_LISTED, USUALLY_LISTED);
-        List<RevocationsReport.Revocation> listed = desk.list(kind, after, most).stream()
+        int max = call.number("limit", 1, MAX_LISTED, USUALLY_LISTED);
+        List<RevocationsReport.Revocation> listed = desk.list(kind, after, max).stream()
                 .map(RevocationResource::report)
                 .toList();
         return AdminResponses.ok(new RevocationsReport(desk.count(), listed));

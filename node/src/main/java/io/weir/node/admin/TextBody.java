@@ -24,16 +24,16 @@ final class TextBody {
     }
 
     /** Reads with a custom size limit. */
-    static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system, long most) {
+    static CompletionStage<String> read(HttpRequest request, ActorSystem<?> system, long max) {
         long said = request.entity().getContentLengthOption().orElse(0);
-        if (said > most) {
-            throw tooLarge(most);
+        if (said > max) {
+            throw tooLarge(max);
         }
-        return request.toStrict(BOUND_MILLIS, most, system).handle((strict, failure) -> {
+        return request.toStrict(BOUND_MILLIS, max, system).handle((strict, failure) -> {
             if (strict == null) {
                 throw failure.getCause() instanceof EntityStreamSizeException
                                 || failure instanceof EntityStreamSizeException
-                        ? tooLarge(most)
+                        ? tooLarge(max)
                         : new CompletionException(failure);
             }
             return text((HttpEntity.Strict) strict.entity());
@@ -59,7 +59,7 @@ final class TextBody {
                         .toString();
     }
 
-    private static AdminException tooLarge(long most) {
-        return AdminException.of(413, "content-too-large", "The body is too large", "The limit is " + most + " bytes.");
+    private static AdminException tooLarge(long max) {
+        return AdminException.of(413, "content-too-large", "The body is too large", "The limit is " + max + " bytes.");
     }
 }

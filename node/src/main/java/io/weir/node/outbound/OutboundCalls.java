@@ -49,7 +49,7 @@ public final class OutboundCalls implements HttpCalls {
 
     private static CompletionStage<Reply> send(HttpClient client, Call call) {
         try {
-            return bounded(call, client.sendAsync(request(call), info -> new BoundedBody(call.mostBytes())));
+            return bounded(call, client.sendAsync(request(call), info -> new BoundedBody(call.maxBytes())));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -127,13 +127,13 @@ public final class OutboundCalls implements HttpCalls {
 
     /** Collects a response body; fails and stops reading at the size limit. */
     private static final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
-        private final int mostBytes;
+        private final int maxBytes;
         private final ByteArrayOutputStream collected = new ByteArrayOutputStream();
         private final CompletableFuture<byte[]> body = new CompletableFuture<>();
         private Flow.@Nullable Subscription subscription;
 
-        BoundedBody(int mostBytes) {
-            this.mostBytes = mostBytes;
+        BoundedBody(int maxBytes) {
+            this.maxBytes = maxBytes;
         }
 
         @Override
@@ -150,7 +150,7 @@ public final class OutboundCalls implements HttpCalls {
         @Override
         public void onNext(List<ByteBuffer> parts) {
             for (ByteBuffer part : parts) {
-                if (collected.size() + part.remaining() > mostBytes) {
+                if (collected.size() + part.remaining() > maxBytes) {
                     refuse();
                     return;
                 }
@@ -165,7 +165,7 @@ public final class OutboundCalls implements HttpCalls {
             if (source != null) {
                 source.cancel();
             }
-            body.completeExceptionally(new IOException("the response has more than " + mostBytes + " bytes"));
+            body.completeExceptionally(new IOException("the response has more than " + maxBytes + " bytes"));
         }
 
         @Override

@@ -15,7 +15,7 @@ public interface AuditLog {
      *
      * @param after an entry id or its time prefix, e.g. {@code 2027-01-31T00:00:00.000Z}
      */
-    List<Entry> read(String after, Predicate<Entry> wanted, int most);
+    List<Entry> read(String after, Predicate<Entry> wanted, int max);
 
     /**
      * @param who the caller's name; empty if unknown

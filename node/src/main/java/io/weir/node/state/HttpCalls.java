@@ -16,7 +16,7 @@ public interface HttpCalls {
      * @param fields headers, possibly empty; {@code Host} and the length are added
      * @param body may be empty
      * @param timeout for the whole call
-     * @param mostBytes the response size limit
+     * @param maxBytes the response size limit
      * @param trust the only trusted CAs; empty for the system's
      */
     record Call(
@@ -25,15 +25,15 @@ public interface HttpCalls {
             Map<String, String> fields,
             byte[] body,
             Duration timeout,
-            int mostBytes,
+            int maxBytes,
             List<X509Certificate> trust) {
         public Call {
             fields = Map.copyOf(fields);
             trust = List.copyOf(trust);
         }
 
-        public static Call get(URI uri, Duration timeout, int mostBytes, List<X509Certificate> trust) {
-            return new Call("GET", uri, Map.of(), new byte[0], timeout, mostBytes, trust);
+        public static Call get(URI uri, Duration timeout, int maxBytes, List<X509Certificate> trust) {
+            return new Call("GET", uri, Map.of(), new byte[0], timeout, maxBytes, trust);
         }
 
         @Override

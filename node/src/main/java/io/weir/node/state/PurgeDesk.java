@@ -20,7 +20,7 @@ public interface PurgeDesk {
     List<Caches.Stats> stats();
 
     /** See {@link Caches#find}. */
-    List<Caches.Found> find(String url, int most);
+    List<Caches.Found> find(String url, int max);
 
     /** A purge's id and replication result. */
     record Purged(String id, ReplicationResult spread) {}

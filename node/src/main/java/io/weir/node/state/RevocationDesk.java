@@ -30,7 +30,7 @@ public interface RevocationDesk {
      *
      * @param after the last id of the previous page; empty for the first
      */
-    List<Revocation> list(Optional<Kind> kind, String after, int most);
+    List<Revocation> list(Optional<Kind> kind, String after, int max);
 
     int count();
 

@@ -21,7 +21,7 @@ public interface SessionDesk {
 
     /** Learned session inspection for the admin API. Thread-safe. */
     interface SessionQuery {
-        /** @param most limits the listed assignments, but not the total count */
-        CompletionStage<SessionsView> sessions(String upstream, int most);
+        /** @param max limits the listed assignments, but not the total count */
+        CompletionStage<SessionsView> sessions(String upstream, int max);
     }
 }

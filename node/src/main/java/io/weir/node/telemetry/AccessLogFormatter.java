@@ -141,9 +141,9 @@ final class AccessLogFormatter {
         line.text(value);
     }
 
-    private void text(byte[] name, byte[] from, int start, int end, int most) {
+    private void text(byte[] name, byte[] from, int start, int end, int max) {
         line.name(name);
-        line.text(from, start, end, most);
+        line.text(from, start, end, max);
     }
 
     private void number(byte[] name, long value) {

@@ -61,7 +61,7 @@ final class CacheMetrics implements MetricSource {
     }
 
     private void disk(Instruments to, Caches.Stats of, TagSet tags) {
-        if (of.disk().mostBytes() > 0) {
+        if (of.disk().maxBytes() > 0) {
             diskOn.set(to, tags, of.disk().on() ? 1 : 0);
             diskBytes.set(to, tags, (double) of.disk().bytes());
             diskEntries.set(to, tags, (double) of.disk().entries());

@@ -12,14 +12,14 @@ final class CardinalityLimit {
     static final String OTHER = "(other)";
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
-    private final int most;
+    private final int max;
 
-    CardinalityLimit(int most) {
-        this.most = most;
+    CardinalityLimit(int max) {
+        this.max = max;
     }
 
     /** Whether {@code name} has a series of its own. */
     boolean admits(String name) {
-        return known.contains(name) || (known.size() < most && known.add(name));
+        return known.contains(name) || (known.size() < max && known.add(name));
     }
 }

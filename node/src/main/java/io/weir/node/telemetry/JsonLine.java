@@ -74,12 +74,12 @@ final class JsonLine {
         length = at;
     }
 
-    /** At most {@code most} bytes as ISO-8859-1. */
-    void text(byte[] from, int start, int end, int most) {
+    /** At most {@code max} bytes as ISO-8859-1. */
+    void text(byte[] from, int start, int end, int max) {
         byte[] to = bytes;
         int at = length;
         to[at++] = '"';
-        for (int i = start, n = Math.min(end, start + most); i < n; i++) {
+        for (int i = start, n = Math.min(end, start + max); i < n; i++) {
             int c = from[i] & 0xff;
             if (PLAIN[c]) {
                 to[at++] = (byte) c;

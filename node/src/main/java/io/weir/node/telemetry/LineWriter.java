@@ -214,8 +214,8 @@ final class LineWriter implements Runnable {
             CURSOR.setRelease(cursors, HEAD, head + length);
         }
 
-        private int wholeLines(long head, int most) {
-            int length = most;
+        private int wholeLines(long head, int max) {
+            int length = max;
             while (length > 0 && ring[(int) (head + length - 1) & mask] != '\n') {
                 length--;
             }

@@ -20,7 +20,7 @@ final class FakeAudit implements AuditLog {
     }
 
     @Override
-    public List<Entry> read(String after, Predicate<Entry> wanted, int most) {
+    public List<Entry> read(String after, Predicate<Entry> wanted, int max) {
         return List.of();
     }
 }

@@ -95,7 +95,7 @@ final class FakeNode implements ClusterView, ConfigDesk, HealthDesk {
                 this,
                 this,
                 this,
-                (upstream, most) -> CompletableFuture.completedFuture(
+                (upstream, max) -> CompletableFuture.completedFuture(
                         new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))),
                 this::limit,
                 revocations,

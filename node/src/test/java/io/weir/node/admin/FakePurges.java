@@ -32,7 +32,7 @@ final class FakePurges implements PurgeDesk {
     }
 
     @Override
-    public List<Caches.Found> find(String url, int most) {
+    public List<Caches.Found> find(String url, int max) {
         return List.of(new Caches.Found("assets", "all", 200, 7, 53, 5, "", List.of("red")));
     }
 

@@ -42,11 +42,11 @@ final class FakeRevocations implements RevocationDesk {
     }
 
     @Override
-    public List<Revocation> list(Optional<Kind> kind, String after, int most) {
+    public List<Revocation> list(Optional<Kind> kind, String after, int max) {
         return all.values().stream()
                 .filter(revocation -> kind.isEmpty() || kind.get() == revocation.kind())
                 .filter(revocation -> revocation.id().compareTo(after) > 0)
-                .limit(most)
+                .limit(max)
                 .toList();
     }
 

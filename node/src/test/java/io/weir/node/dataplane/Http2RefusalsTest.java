@@ -161,8 +161,8 @@ final class Http2RefusalsTest {
         final FrameBackend frames;
         final TestBackend backend;
 
-        Holding(int mostStreams) {
-            frames = FrameBackend.answering(held::add, FrameWire.MAX_CONCURRENT_STREAMS, mostStreams);
+        Holding(int maxStreams) {
+            frames = FrameBackend.answering(held::add, FrameWire.MAX_CONCURRENT_STREAMS, maxStreams);
             backend = TestBackend.playing(frames::play);
         }
 
@@ -192,8 +192,8 @@ final class Http2RefusalsTest {
 
     @ParameterizedTest(name = "{0} at once on each, {1} exchanges: {2} connections")
     @CsvSource({"1, 4, 4", "2, 5, 3", "100, 20, 1"})
-    void anotherConnectionIsOpenedOnlyWhenTheOthersAreFull(int most, int exchanges, int connections) {
-        try (Holding holding = new Holding(most);
+    void anotherConnectionIsOpenedOnlyWhenTheOthersAreFull(int max, int exchanges, int connections) {
+        try (Holding holding = new Holding(max);
                 TestGateway gateway = gateway("", holding.backend)) {
             for (int round = 0; round < 2; round++) {
                 List<WireClient> clients = clients(gateway, exchanges);
@@ -254,9 +254,9 @@ final class Http2RefusalsTest {
         }
     }
 
-    private static void settings(FrameWire wire, int mostStreams) {
+    private static void settings(FrameWire wire, int maxStreams) {
         try {
-            wire.settings(FrameWire.MAX_CONCURRENT_STREAMS, mostStreams);
+            wire.settings(FrameWire.MAX_CONCURRENT_STREAMS, maxStreams);
         } catch (java.io.IOException e) {
             throw new AssertionError(e);
         }
@@ -316,8 +316,8 @@ final class Http2RefusalsTest {
 
     @Test
     void aHeadLargerThanTheEndpointTakesIsNotSentAndDisturbsNobody() {
-        int mostHead = 6;
-        FrameBackend frames = FrameBackend.answering(request -> request.say("ok"), mostHead, 2_000);
+        int maxHead = 6;
+        FrameBackend frames = FrameBackend.answering(request -> request.say("ok"), maxHead, 2_000);
         try (TestBackend backend = TestBackend.playing(frames::play);
                 TestGateway gateway = gateway(", retry: { attempts: 0 }", backend);
                 WireClient client = gateway.client()) {

@@ -40,8 +40,8 @@ final class ReleasedMemoryTest {
         }
 
         @Override
-        public ByteBuffer from(long position, int most) {
-            return all.slice((int) position, Math.min(most, all.capacity() - (int) position));
+        public ByteBuffer from(long position, int max) {
+            return all.slice((int) position, Math.min(max, all.capacity() - (int) position));
         }
 
         @Override

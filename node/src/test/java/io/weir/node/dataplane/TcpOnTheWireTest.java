@@ -176,11 +176,11 @@ final class TcpOnTheWireTest {
     /** What the kernel and the gateway keep is some megabytes; all that was sent is far more. */
     @EveryTransport
     void whoReadsSlowlySlowsTheOtherSideDown(Transport transport) throws IOException {
-        long most = 256L << 20;
+        long max = 256L << 20;
         AtomicLong sent = new AtomicLong();
         try (TestBackend backend = TestBackend.playing(connection -> {
                     byte[] part = new byte[64 * 1024];
-                    while (sent.get() < most) {
+                    while (sent.get() < max) {
                         connection.socket().getOutputStream().write(part);
                         sent.addAndGet(part.length);
                     }
@@ -193,9 +193,9 @@ final class TcpOnTheWireTest {
                 return now > 0 && before.getAndSet(now) == now && stands(sent, now);
             });
             assertThat(sent.get()).isLessThan(32L << 20);
-            assertThat(client.skip(Long.MAX_VALUE)).isEqualTo(most);
+            assertThat(client.skip(Long.MAX_VALUE)).isEqualTo(max);
             client.socket().shutdownOutput();
-            assertThat(ended(gateway).bytesOut()).isEqualTo(most);
+            assertThat(ended(gateway).bytesOut()).isEqualTo(max);
         }
     }
 

@@ -146,7 +146,7 @@ class OutboundCallsTest {
         return server;
     }
 
-    private static HttpCalls.Call get(TestBackend server, Duration timeout, int most) {
-        return HttpCalls.Call.get(URI.create("http://" + server.address() + "/"), timeout, most, List.of());
+    private static HttpCalls.Call get(TestBackend server, Duration timeout, int max) {
+        return HttpCalls.Call.get(URI.create("http://" + server.address() + "/"), timeout, max, List.of());
     }
 }

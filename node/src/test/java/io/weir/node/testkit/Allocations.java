@@ -16,12 +16,12 @@ public final class Allocations {
     public static long leastOf(Runnable round) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long self = Thread.currentThread().getId();
-        long least = Long.MAX_VALUE;
+        long min = Long.MAX_VALUE;
         for (int i = 0; i < ROUNDS; i++) {
             long before = threads.getThreadAllocatedBytes(self);
             round.run();
-            least = Math.min(least, threads.getThreadAllocatedBytes(self) - before);
+            min = Math.min(min, threads.getThreadAllocatedBytes(self) - before);
         }
-        return least;
+        return min;
     }
 }

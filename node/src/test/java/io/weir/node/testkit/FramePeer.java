@@ -220,8 +220,8 @@ public class FramePeer implements AutoCloseable {
     }
 
     /** Reads so many frames, or until the connection's end. */
-    public boolean isAtItsEnd(int most) {
-        for (int i = 0; i < most; i++) {
+    public boolean isAtItsEnd(int max) {
+        for (int i = 0; i < max; i++) {
             if (next().isEmpty()) {
                 return true;
             }

@@ -59,7 +59,7 @@ public record QuietExchange(TestExchange exchange) implements StubContext {
     }
 
     @Override
-    public void limit(long mostBytes) {}
+    public void limit(long maxBytes) {}
 
     @Override
     public void deny(Problem problem) {}

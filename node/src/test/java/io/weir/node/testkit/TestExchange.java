@@ -230,15 +230,15 @@ public final class TestExchange implements StubContext, CoreContext {
     }
 
     @Override
-    public void limit(long mostBytes) {
-        if (unread.length > mostBytes) {
+    public void limit(long maxBytes) {
+        if (unread.length > maxBytes) {
             throw new AssertionError("the filter looked at the length");
         }
     }
 
     @Override
-    public Filter.Outcome collect(int mostBytes, Runnable then) {
-        if (unread.length > mostBytes) {
+    public Filter.Outcome collect(int maxBytes, Runnable then) {
+        if (unread.length > maxBytes) {
             deny(Problem.of(413, "body-too-large", "The request body is too large"));
             return Filter.Outcome.RESPONDED;
         }

@@ -42,7 +42,7 @@ final class CachePartsTest {
             return of(TestBackend.answering(response), "4MiB");
         }
 
-        static Scene of(TestBackend backend, String mostEntry) {
+        static Scene of(TestBackend backend, String maxEntry) {
             TestGateway gateway = TestGateway.start(
                     """
                     weir: 1
@@ -53,7 +53,7 @@ final class CachePartsTest {
                     routes:
                       - { name: all, match: { path: /** }, policies: [ cache ], to: origin }
                     """
-                            .formatted(backend.address(), mostEntry));
+                            .formatted(backend.address(), maxEntry));
             return new Scene(backend, gateway, gateway.client());
         }
 

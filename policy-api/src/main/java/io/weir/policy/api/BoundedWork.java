@@ -17,24 +17,24 @@ public final class BoundedWork {
 
     private final Executor workers;
     private final int parallel;
-    private final int most;
+    private final int max;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger activeWorkers = new AtomicInteger();
 
     /**
      * @param parallel the maximum number of workers
-     * @param most the queue limit
+     * @param max the queue limit
      */
-    public BoundedWork(Executor workers, int parallel, int most) {
+    public BoundedWork(Executor workers, int parallel, int max) {
         this.workers = workers;
         this.parallel = parallel;
-        this.most = most;
+        this.max = max;
     }
 
     /** Returns false if the task was rejected because of overload. */
     public boolean trySubmit(Runnable work) {
-        if (waiting.incrementAndGet() > most) {
+        if (waiting.incrementAndGet() > max) {
             waiting.decrementAndGet();
             return false;
         }

@@ -62,8 +62,8 @@ public interface Caches {
         return List.of();
     }
 
-    /** The stored responses for a URL under any key; at most {@code most} per policy. */
-    default List<Found> find(String url, int most) {
+    /** The stored responses for a URL under any key; at most {@code max} per policy. */
+    default List<Found> find(String url, int max) {
         return List.of();
     }
 
@@ -80,7 +80,7 @@ public interface Caches {
     /**
      * Statistics of one local cache; all but the first three numbers are counters.
      *
-     * @param bytes used, out of {@code mostBytes}
+     * @param bytes used, out of {@code maxBytes}
      * @param noRoom cacheable responses dropped for lack of space
      * @param peerHits hits in other nodes' caches
      * @param peerMisses misses in them
@@ -91,7 +91,7 @@ public interface Caches {
             String policy,
             long entries,
             long bytes,
-            long mostBytes,
+            long maxBytes,
             long hits,
             long stale,
             long misses,
@@ -114,7 +114,7 @@ public interface Caches {
      * @param found responses read from disk
      * @param corrupt corrupt entries, which were not served
      */
-    record Disk(boolean on, long entries, long bytes, long mostBytes, long found, long corrupt) {
+    record Disk(boolean on, long entries, long bytes, long maxBytes, long found, long corrupt) {
         /** For a policy without a disk cache. */
         public static final Disk NONE = new Disk(false, 0, 0, 0, 0, 0);
     }

@@ -18,14 +18,14 @@ public record ConfigFiles(Path folder) {
      * Blocks: never on a loop.
      *
      * @param reference {@code file:PATH}
-     * @throws StagingException when the file cannot be read or has more than {@code mostBytes}
+     * @throws StagingException when the file cannot be read or has more than {@code maxBytes}
      */
-    public byte[] read(String reference, int mostBytes) {
+    public byte[] read(String reference, int maxBytes) {
         Path path = path(reference);
         try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(mostBytes + 1);
-            if (bytes.length > mostBytes) {
-                throw new StagingException(reference + ": has more than " + mostBytes + " bytes");
+            byte[] bytes = in.readNBytes(maxBytes + 1);
+            if (bytes.length > maxBytes) {
+                throw new StagingException(reference + ": has more than " + maxBytes + " bytes");
             }
             return bytes;
         } catch (IOException e) {

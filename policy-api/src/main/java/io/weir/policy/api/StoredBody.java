@@ -12,8 +12,8 @@ public interface StoredBody {
 
     long length();
 
-    /** A view of up to {@code most} bytes from {@code position}, non-empty if any remain. Valid while retained. */
-    ByteBuffer from(long position, int most);
+    /** A view of up to {@code max} bytes from {@code position}, non-empty if any remain. Valid while retained. */
+    ByteBuffer from(long position, int max);
 
     /** Adds a reference; returns false if the body is already freed. */
     boolean retain();
@@ -30,9 +30,9 @@ public interface StoredBody {
             }
 
             @Override
-            public ByteBuffer from(long position, int most) {
+            public ByteBuffer from(long position, int max) {
                 int start = bytes.position() + (int) position;
-                return bytes.slice(start, Math.min(most, bytes.limit() - start));
+                return bytes.slice(start, Math.min(max, bytes.limit() - start));
             }
 
             @Override

@@ -15,8 +15,8 @@ public record StreamingResponse(byte[] head, Body body) {
         /** The final length in bytes. */
         long length();
 
-        /** Up to {@code most} received bytes from {@code position}; may be empty. Shared; must not be modified. */
-        ByteBuffer from(long position, int most);
+        /** Up to {@code max} received bytes from {@code position}; may be empty. Shared; must not be modified. */
+        ByteBuffer from(long position, int max);
 
         /** Whether the transfer was aborted. */
         boolean isAborted();

@@ -19,14 +19,14 @@ class BoundedWorkTest {
     void everythingThatIsTakenIsDoneAFewAtATime() throws InterruptedException {
         ExecutorService workers = Executors.newFixedThreadPool(4);
         AtomicInteger now = new AtomicInteger();
-        AtomicInteger most = new AtomicInteger();
+        AtomicInteger max = new AtomicInteger();
         AtomicInteger done = new AtomicInteger();
         AtomicInteger taken = new AtomicInteger();
         BoundedWork work = new BoundedWork(workers, 2, 50);
         Runnable giving = () -> {
             for (int i = 0; i < 20_000; i++) {
                 boolean room = work.trySubmit(() -> {
-                    most.accumulateAndGet(now.incrementAndGet(), Math::max);
+                    max.accumulateAndGet(now.incrementAndGet(), Math::max);
                     now.decrementAndGet();
                     done.incrementAndGet();
                 });
@@ -40,7 +40,7 @@ class BoundedWorkTest {
         one.join();
         two.join();
         Await.until(() -> taken + " taken, " + done + " done", () -> done.get() == taken.get());
-        assertThat(most.get()).isLessThanOrEqualTo(2);
+        assertThat(max.get()).isLessThanOrEqualTo(2);
         workers.shutdown();
     }
 

@@ -18,16 +18,16 @@ public final class GrpcFrames {
 
     private static final byte[] NOTHING = new byte[0];
 
-    private final int mostBytes;
+    private final int maxBytes;
     private byte[] held = NOTHING;
     private int from;
     private int to;
     private int flags;
     private byte[] message = NOTHING;
 
-    /** @param mostBytes of one message */
-    public GrpcFrames(int mostBytes) {
-        this.mostBytes = mostBytes;
+    /** @param maxBytes of one message */
+    public GrpcFrames(int maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     /** The result of {@link #next}. */
@@ -89,7 +89,7 @@ public final class GrpcFrames {
                 | (held[from + 2] & 0xff) << 16
                 | (held[from + 3] & 0xff) << 8
                 | held[from + 4] & 0xff;
-        if (length > mostBytes) {
+        if (length > maxBytes) {
             return Found.TOO_LARGE;
         }
         if (to - from - PREFIX < length) {

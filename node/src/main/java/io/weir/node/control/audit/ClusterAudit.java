@@ -155,10 +155,10 @@ public final class ClusterAudit implements AuditLog {
     }
 
     @Override
-    public List<Entry> read(String after, Predicate<Entry> wanted, int most) {
+    public List<Entry> read(String after, Predicate<Entry> wanted, int max) {
         return held.tailMap(after, false).values().stream()
                 .filter(wanted)
-                .limit(most)
+                .limit(max)
                 .toList();
     }
 
@@ -172,12 +172,12 @@ public final class ClusterAudit implements AuditLog {
 
         private Eviction() {}
 
-        /** @param most number of entries to retain */
-        static Set<String> of(SortedMap<String, Entry> held, int most) {
+        /** @param max number of entries to retain */
+        static Set<String> of(SortedMap<String, Entry> held, int max) {
             Set<String> gone = new LinkedHashSet<>();
-            int over = Math.max(0, held.size() - most);
+            int over = Math.max(0, held.size() - max);
             long refusals = held.values().stream().filter(Eviction::isRefusal).count();
-            long beyondShare = Math.max(0, refusals - most / SHARE_OF_REFUSALS);
+            long beyondShare = Math.max(0, refusals - max / SHARE_OF_REFUSALS);
             held.values().stream()
                     .filter(Eviction::isRefusal)
                     .limit(Math.min(over, beyondShare))

@@ -111,8 +111,8 @@ public final class ClusterPurges implements PurgeDesk {
     }
 
     @Override
-    public List<Caches.Found> find(String url, int most) {
-        return caches.find(url, most);
+    public List<Caches.Found> find(String url, int max) {
+        return caches.find(url, max);
     }
 
     @Override

@@ -101,8 +101,8 @@ public final class ClusterRevocations implements RevocationDesk {
     }
 
     @Override
-    public List<Revocation> list(Optional<Kind> kind, String after, int most) {
-        return index.list(kind, after, most);
+    public List<Revocation> list(Optional<Kind> kind, String after, int max) {
+        return index.list(kind, after, max);
     }
 
     @Override

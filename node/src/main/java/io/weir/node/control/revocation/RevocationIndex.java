@@ -70,10 +70,10 @@ final class RevocationIndex implements Revocations {
         return Optional.ofNullable(byId.get(id));
     }
 
-    List<Revocation> list(Optional<Kind> kind, String after, int most) {
+    List<Revocation> list(Optional<Kind> kind, String after, int max) {
         return byId.tailMap(after, false).values().stream()
                 .filter(revocation -> kind.isEmpty() || kind.get() == revocation.kind())
-                .limit(most)
+                .limit(max)
                 .toList();
     }
 

@@ -125,13 +125,13 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
     }
 
     @Override
-    public CompletionStage<SessionsView> sessions(String upstream, int most) {
+    public CompletionStage<SessionsView> sessions(String upstream, int max) {
         CompletionStage<Receptionist.Listing> desks = AskPattern.ask(
                 system.receptionist(),
                 (ActorRef<Receptionist.Listing> replyTo) -> Receptionist.find(SessionAgent.KEY, replyTo),
                 OWNER_BOUND,
                 system.scheduler());
-        return desks.thenCompose(listing -> gather(upstream, most, listing));
+        return desks.thenCompose(listing -> gather(upstream, max, listing));
     }
 
     /** Assignments owned by partitions on this node, all upstreams. */
@@ -144,24 +144,24 @@ public final class ClusterSessions implements SessionDesk, SessionQuery {
         return cache.size();
     }
 
-    private CompletionStage<SessionsView> gather(String upstream, int most, Receptionist.Listing listing) {
+    private CompletionStage<SessionsView> gather(String upstream, int max, Receptionist.Listing listing) {
         CompletionStage<SessionsView> sum = CompletableFuture.completedFuture(new SessionsView(upstream, 0, List.of()));
         for (ActorRef<SessionDeskMessage> desk : listing.getServiceInstances(SessionAgent.KEY)) {
             CompletionStage<SessionDeskMessage.Owned> part = AskPattern.ask(
                     desk,
                     (ActorRef<SessionDeskMessage.Owned> replyTo) ->
-                            new SessionDeskMessage.ListOwned(upstream, most, replyTo),
+                            new SessionDeskMessage.ListOwned(upstream, max, replyTo),
                     OWNER_BOUND,
                     system.scheduler());
-            sum = sum.thenCombine(part, (view, more) -> add(view, more, most));
+            sum = sum.thenCombine(part, (view, more) -> add(view, more, max));
         }
         return sum;
     }
 
-    private static SessionsView add(SessionsView view, SessionDeskMessage.Owned more, int most) {
+    private static SessionsView add(SessionsView view, SessionDeskMessage.Owned more, int max) {
         List<SessionsView.Session> sessions = new ArrayList<>(view.sessions());
         more.sessions().stream()
-                .limit(Math.max(0, most - sessions.size()))
+                .limit(Math.max(0, max - sessions.size()))
                 .forEach(session -> sessions.add(new SessionsView.Session(session.key(), session.endpoint())));
         return new SessionsView(view.upstream(), view.count() + more.count(), List.copyOf(sessions));
     }

@@ -103,12 +103,12 @@ final class SessionAgent {
             tables.remove(partition, table);
         }
 
-        SessionDeskMessage.Owned list(String upstream, int most) {
+        SessionDeskMessage.Owned list(String upstream, int max) {
             long count = 0;
             List<Session> sessions = new ArrayList<>();
             for (SessionTable table : tables.values()) {
                 count += table.count(upstream);
-                table.list(upstream, most - sessions.size())
+                table.list(upstream, max - sessions.size())
                         .forEach(entry -> sessions.add(new Session(upstream, entry.getKey(), entry.getValue(), 0)));
             }
             return new SessionDeskMessage.Owned(count, sessions);

@@ -26,14 +26,14 @@ final class AddressTable {
 
     private final ConcurrentHashMap<Long, ClientAddressState> entries = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<ClientAddressState> leaving = new ConcurrentLinkedQueue<>();
-    private final int most;
+    private final int max;
 
     AddressTable() {
         this(MAX);
     }
 
-    AddressTable(int most) {
-        this.most = most;
+    AddressTable(int max) {
+        this.max = max;
     }
 
     /** The address's entry, or null if the table is full. It may be retired before the caller enters it. */
@@ -42,7 +42,7 @@ final class AddressTable {
         forget(now);
         Long key = key(address.getAddress());
         ClientAddressState known = entries.get(key);
-        if (known != null || entries.mappingCount() >= most) {
+        if (known != null || entries.mappingCount() >= max) {
             return known;
         }
         ClientAddressState fresh = new ClientAddressState(key, now);
@@ -125,10 +125,10 @@ final class AddressTable {
             this.fullAt = new AtomicLong(now);
         }
 
-        /** Adds a connection if there are fewer than {@code most}. */
-        Entry enter(int most) {
+        /** Adds a connection if there are fewer than {@code max}. */
+        Entry enter(int max) {
             int before = open.get();
-            while (before >= 0 && before < most) {
+            while (before >= 0 && before < max) {
                 if (open.compareAndSet(before, before + 1)) {
                     return Entry.IN;
                 }
@@ -192,13 +192,13 @@ final class AddressTable {
             long now = System.nanoTime();
             boolean trusted = gate.trusts(address);
             PerAddress limits = gate.perAddress();
-            int most = trusted || limits.connections() == 0 ? Integer.MAX_VALUE : limits.connections();
+            int max = trusted || limits.connections() == 0 ? Integer.MAX_VALUE : limits.connections();
             ClientAddressState visitor = addresses.of(address, now);
-            ClientAddressState.Entry entry = visitor == null ? ClientAddressState.Entry.IN : visitor.enter(most);
+            ClientAddressState.Entry entry = visitor == null ? ClientAddressState.Entry.IN : visitor.enter(max);
             while (visitor != null && entry == ClientAddressState.Entry.RETIRED) {
                 addresses.remove(visitor);
                 visitor = addresses.of(address, now);
-                entry = visitor == null ? ClientAddressState.Entry.IN : visitor.enter(most);
+                entry = visitor == null ? ClientAddressState.Entry.IN : visitor.enter(max);
             }
             if (visitor == null) {
                 return null;

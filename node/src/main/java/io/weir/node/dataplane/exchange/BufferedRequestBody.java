@@ -115,32 +115,32 @@ final class BufferedRequestBody implements RequestBody {
     }
 
     @Override
-    public Filter.Outcome collect(int mostBytes, Runnable then) {
+    public Filter.Outcome collect(int maxBytes, Runnable then) {
         if (translations.isEmpty()) {
-            return collectAsItIs(mostBytes, then);
+            return collectAsItIs(maxBytes, then);
         }
-        Filter.Outcome collected = collectAsItIs(maxUntranslated, () -> resume(translateWhole(mostBytes, then), then));
-        return collected == Filter.Outcome.CONTINUE ? translateWhole(mostBytes, then) : collected;
+        Filter.Outcome collected = collectAsItIs(maxUntranslated, () -> resume(translateWhole(maxBytes, then), then));
+        return collected == Filter.Outcome.CONTINUE ? translateWhole(maxBytes, then) : collected;
     }
 
-    private Filter.Outcome collectAsItIs(int mostBytes, Runnable then) {
+    private Filter.Outcome collectAsItIs(int maxBytes, Runnable then) {
         byte[] known = bytes();
         if (known == null && exchange.bodyReader().ended()) {
             collector.nothing();
             return Filter.Outcome.CONTINUE;
         }
-        if (replacement != null && known != null && known.length <= mostBytes) {
+        if (replacement != null && known != null && known.length <= maxBytes) {
             return Filter.Outcome.CONTINUE; // a body set by a filter is exempt from the client's limits
         }
-        long most = Math.min(mostBytes, maxBytes());
-        if (known == null ? exchange.request.headers().contentLength() > most : known.length > most) {
+        long max = Math.min(maxBytes, maxBytes());
+        if (known == null ? exchange.request.headers().contentLength() > max : known.length > max) {
             exchange.deny(DataPlaneProblems.BODY_TOO_LARGE);
             return Filter.Outcome.RESPONDED;
         }
         if (known != null) {
             return Filter.Outcome.CONTINUE;
         }
-        collector.begin((int) most, then);
+        collector.begin((int) max, then);
         if (exchange.phase() == Phase.AWAIT) {
             exchange.loop.events().execute(() -> {
                 if (exchange.phase() == Phase.AWAIT && collector.isActive()) {
@@ -152,12 +152,12 @@ final class BufferedRequestBody implements RequestBody {
     }
 
     /** Translates the complete body. */
-    private Filter.Outcome translateWhole(int mostBytes, Runnable then) {
+    private Filter.Outcome translateWhole(int maxBytes, Runnable then) {
         byte[] known = bytes();
         if (known == null) {
             throw new IllegalStateException("the body was collected");
         }
-        WholeBody whole = new WholeBody(exchange.loop.events(), List.copyOf(translations), mostBytes);
+        WholeBody whole = new WholeBody(exchange.loop.events(), List.copyOf(translations), maxBytes);
         translated = whole;
         translations.clear();
         boolean done = whole.translate(known, () -> resume(take(whole), then));
@@ -214,16 +214,16 @@ final class BufferedRequestBody implements RequestBody {
 
     /** Translates a buffered request body into another complete body. Single use; confined to its loop. */
     private static final class WholeBody implements TranslatedRequestBody.Sink {
-        private final int mostBytes;
+        private final int maxBytes;
         private final TranslatedRequestBody translated;
         private final ByteArrayOutputStream all = new ByteArrayOutputStream(1024);
         private @Nullable Runnable then;
         private @Nullable Problem problem;
         private boolean done;
 
-        /** @param mostBytes the output size limit */
-        WholeBody(Executor loop, List<Supplier<RequestTranslation>> translations, int mostBytes) {
-            this.mostBytes = mostBytes;
+        /** @param maxBytes the output size limit */
+        WholeBody(Executor loop, List<Supplier<RequestTranslation>> translations, int maxBytes) {
+            this.maxBytes = maxBytes;
             translated = new TranslatedRequestBody(loop, translations, this);
         }
 
@@ -265,7 +265,7 @@ final class BufferedRequestBody implements RequestBody {
             if (done) {
                 return;
             }
-            if (all.size() + (long) part.readableBytes() > mostBytes) {
+            if (all.size() + (long) part.readableBytes() > maxBytes) {
                 rejected(DataPlaneProblems.BODY_TOO_LARGE);
                 return;
             }
@@ -311,7 +311,7 @@ final class BufferedRequestBody implements RequestBody {
         /** The body is held twice: as received, and as one array once complete. */
         private static final int COPIES = 2;
 
-        private int mostBytes;
+        private int maxBytes;
         private long taken;
         private @Nullable Runnable then;
         private @Nullable ByteBuf wire;
@@ -343,8 +343,8 @@ final class BufferedRequestBody implements RequestBody {
         }
 
         /** Starts collecting; {@link #finish} returns {@code newThen}. */
-        void begin(int most, Runnable newThen) {
-            mostBytes = most;
+        void begin(int max, Runnable newThen) {
+            maxBytes = max;
             then = newThen;
         }
 
@@ -356,7 +356,7 @@ final class BufferedRequestBody implements RequestBody {
         /** Consumes the available bytes. */
         Progress read(ByteBuf in, BodyReader reader, ByteBufAllocator allocator) {
             ByteBuf all =
-                    wire == null ? allocator.heapBuffer(Math.min(mostBytes, Math.max(in.readableBytes(), 1024))) : wire;
+                    wire == null ? allocator.heapBuffer(Math.min(maxBytes, Math.max(in.readableBytes(), 1024))) : wire;
             wire = all;
             ByteBuf plain = data;
             if (plain == null && reader.framing() == BodyReader.Framing.CHUNKED) {
@@ -369,8 +369,8 @@ final class BufferedRequestBody implements RequestBody {
             if (reader.isMalformed()) {
                 return Progress.MALFORMED;
             }
-            boolean padded = all.readableBytes() + (long) length > 3L * mostBytes + FRAMING;
-            if (reader.data() > mostBytes || padded) {
+            boolean padded = all.readableBytes() + (long) length > 3L * maxBytes + FRAMING;
+            if (reader.data() > maxBytes || padded) {
                 return Progress.TOO_LARGE;
             }
             if (!HeapBudget.COLLECTED_BODIES.tryReserve((long) COPIES * length)) {

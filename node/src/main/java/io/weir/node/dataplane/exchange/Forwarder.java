@@ -520,7 +520,7 @@ final class Forwarder implements ConnectionRequester, AnswerSink {
         attempts.failed(endpoint);
         if (busy) {
             busy = false;
-            loop.counters().failed(endpoint, upstreamState().mostFailuresInARow, loop.ejected());
+            loop.counters().failed(endpoint, upstreamState().maxFailuresInARow, loop.ejected());
         }
     }
 

@@ -111,8 +111,8 @@ public final class ListenerState {
 
     /** Counts a connection; returns false if it exceeds the limit. */
     public boolean enter() {
-        int most = settings.connections;
-        return connections.incrementAndGet() <= most || most == 0;
+        int max = settings.connections;
+        return connections.incrementAndGet() <= max || max == 0;
     }
 
     /** Reverses {@link #enter}, even if that returned false. */

@@ -323,7 +323,7 @@ public final class LoopExchanges {
         long responseNanos;
         long idleNanos;
         long totalNanos;
-        int mostFailuresInARow;
+        int maxFailuresInARow;
 
         UpstreamState(UpstreamPlan plan) {
             this.plan = plan;
@@ -339,7 +339,7 @@ public final class LoopExchanges {
             responseNanos = timeouts.response().toNanos();
             idleNanos = timeouts.idle().toNanos();
             totalNanos = timeouts.total().toNanos();
-            mostFailuresInARow = newPlan.model().health().passive().consecutiveFailures();
+            maxFailuresInARow = newPlan.model().health().passive().consecutiveFailures();
         }
     }
 }

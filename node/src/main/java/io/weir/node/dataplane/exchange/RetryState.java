@@ -187,8 +187,8 @@ final class RetryState {
     }
 
     private long backoff() {
-        long most = Math.min(MAX_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << (exchange.record.retries - 2));
-        return most / 2 + (loop.random() >>> 1) % (most / 2);
+        long max = Math.min(MAX_BACKOFF_NANOS, FIRST_BACKOFF_NANOS << (exchange.record.retries - 2));
+        return max / 2 + (loop.random() >>> 1) % (max / 2);
     }
 
     @SuppressWarnings("ReferenceEquality") // one object for each endpoint of a revision

@@ -86,13 +86,12 @@ final class StoredResponseSender {
     /** The next available contiguous bytes; may be empty. */
     private ByteBuf next() {
         StreamingResponse.Body source = arriving;
-        int most = (int) Math.min(PIECE, end - position);
-        if (most == 0) {
+        int max = (int) Math.min(PIECE, end - position);
+        if (max == 0) {
             return Unpooled.EMPTY_BUFFER;
         }
-        ByteBuf bytes = source == null
-                ? HeldBytes.of(body, position, most)
-                : Unpooled.wrappedBuffer(source.from(position, most));
+        ByteBuf bytes =
+                source == null ? HeldBytes.of(body, position, max) : Unpooled.wrappedBuffer(source.from(position, max));
         position += bytes.readableBytes();
         exchange.record.bytesOut += bytes.readableBytes();
         return bytes;
@@ -161,9 +160,9 @@ final class StoredResponseSender {
             this.body = body;
         }
 
-        /** Up to {@code most} contiguous bytes from {@code position}. The caller must hold a reference to the body. */
-        static ByteBuf of(StoredBody body, long position, int most) {
-            ByteBuffer bytes = body.from(position, most);
+        /** Up to {@code max} contiguous bytes from {@code position}. The caller must hold a reference to the body. */
+        static ByteBuf of(StoredBody body, long position, int max) {
+            ByteBuffer bytes = body.from(position, max);
             if (!bytes.isDirect()) {
                 return Unpooled.wrappedBuffer(bytes);
             }

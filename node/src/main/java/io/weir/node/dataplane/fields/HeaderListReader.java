@@ -307,11 +307,11 @@ public final class HeaderListReader extends DefaultHttp2Headers {
         private int undelivered;
 
         /**
-         * @param mostBytes the header list size limit, counting 32 extra bytes per header (RFC 9113 §6.5.2); a larger list
+         * @param maxBytes the header list size limit, counting 32 extra bytes per header (RFC 9113 §6.5.2); a larger list
          *     is discarded and causes a stream error
          */
-        public HeaderListDecoder(HeaderListReader reader, long mostBytes) {
-            super(false, mostBytes);
+        public HeaderListDecoder(HeaderListReader reader, long maxBytes) {
+            super(false, maxBytes);
             this.reader = reader;
         }
 

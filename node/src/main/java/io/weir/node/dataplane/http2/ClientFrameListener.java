@@ -174,11 +174,11 @@ final class ClientFrameListener extends Http2EventAdapter {
          * Stores or replaces a stream's priority. Only a few are kept, since they are hints.
          *
          * @param open the number of open streams
-         * @param most the limit on open plus prioritised idle streams
+         * @param max the limit on open plus prioritised idle streams
          */
-        void add(int id, CharSequence value, int open, int most) throws Http2Exception {
+        void add(int id, CharSequence value, int open, int max) throws Http2Exception {
             int at = find(id);
-            if (at < 0 && open + count >= most) {
+            if (at < 0 && open + count >= max) {
                 throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "priorities for too many streams");
             }
             if (at < 0 && count == MAX) {

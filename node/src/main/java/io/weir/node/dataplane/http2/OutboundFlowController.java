@@ -68,7 +68,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         return known;
     }
 
-    private int mostPayload() {
+    private int maxPayload() {
         Http2ConnectionEncoder known = encoder;
         return known == null
                 ? Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE
@@ -83,11 +83,11 @@ final class OutboundFlowController implements Http2RemoteFlowController {
         if (closed) {
             return;
         }
-        int most = mostPayload();
-        boolean fits = length <= most && fits(to, length);
+        int max = maxPayload();
+        boolean fits = length <= max && fits(to, length);
         ByteBuf bytes = context().alloc().buffer(512 + (fits ? length : 0));
         try {
-            frames.head(bytes, to.stream.id(), fields, end && length == 0, most);
+            frames.head(bytes, to.stream.id(), fields, end && length == 0, max);
             if (fits && length > 0) {
                 FrameEncoder.data(bytes, to.stream.id(), length, end);
                 bytes.writeBytes(in, start, length);
@@ -122,7 +122,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
             return;
         }
         to.ended = end;
-        if (length <= mostPayload() && fits(to, length)) {
+        if (length <= maxPayload() && fits(to, length)) {
             ByteBuf bytes = context().alloc().buffer(FrameEncoder.HEADER + length);
             FrameEncoder.data(bytes, to.stream.id(), length, end);
             bytes.writeBytes(in, start, length);
@@ -158,7 +158,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     private void writeHead(OutboundQueue to, Http2Headers fields, boolean end) throws Http2Exception {
         ByteBuf bytes = context().alloc().buffer(256);
         try {
-            frames.head(bytes, to.stream.id(), fields, end, mostPayload());
+            frames.head(bytes, to.stream.id(), fields, end, maxPayload());
         } catch (Http2Exception | RuntimeException e) {
             bytes.release();
             throw e;
@@ -217,7 +217,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
     }
 
     private void writeFrame(OutboundQueue from) throws Http2Exception {
-        ByteBuf part = from.take(Math.min(mostPayload(), Math.min(from.window, window)));
+        ByteBuf part = from.take(Math.min(maxPayload(), Math.min(from.window, window)));
         int length = part.readableBytes();
         from.window -= length;
         window -= length;
@@ -337,14 +337,14 @@ final class OutboundFlowController implements Http2RemoteFlowController {
             this.hpack = hpack;
         }
 
-        /** HEADERS, with CONTINUATION where they are longer than {@code mostPayload}. */
-        void head(ByteBuf out, int stream, Http2Headers fields, boolean end, int mostPayload) throws Http2Exception {
+        /** HEADERS, with CONTINUATION where they are longer than {@code maxPayload}. */
+        void head(ByteBuf out, int stream, Http2Headers fields, boolean end, int maxPayload) throws Http2Exception {
             int start = out.writerIndex();
             out.writeZero(HEADER);
             hpack.encodeHeaders(stream, fields, out);
             int length = out.writerIndex() - start - HEADER;
             int flags = end ? END_STREAM : 0;
-            if (length <= mostPayload) {
+            if (length <= maxPayload) {
                 header(out, start, length, Http2FrameTypes.HEADERS, flags | END_HEADERS, stream);
                 return;
             }
@@ -352,7 +352,7 @@ final class OutboundFlowController implements Http2RemoteFlowController {
             out.writerIndex(start);
             byte type = Http2FrameTypes.HEADERS;
             while (block.isReadable()) {
-                int part = Math.min(mostPayload, block.readableBytes());
+                int part = Math.min(maxPayload, block.readableBytes());
                 int last = part == block.readableBytes() ? END_HEADERS : 0;
                 data(out, part, type, flags | last, stream);
                 out.writeBytes(block, part);

@@ -74,10 +74,10 @@ final class OutboundQueue {
         to.writeBytes(in, start, length);
     }
 
-    /** Removes up to {@code most} bytes from the queue. */
-    ByteBuf take(int most) {
+    /** Removes up to {@code max} bytes from the queue. */
+    ByteBuf take(int max) {
         ByteBuf first = parts.getFirst();
-        int count = Math.min(most, first.readableBytes());
+        int count = Math.min(max, first.readableBytes());
         waiting -= count;
         sent += count;
         if (count < first.readableBytes()) {

@@ -57,12 +57,12 @@ public final class LoopCounters implements LoopLoad {
     }
 
     /** Calls {@code ejected} each time the consecutive failures reach the upstream's threshold. */
-    public void failed(EndpointPlan endpoint, int mostInARow, Consumer<EndpointStatus> ejected) {
+    public void failed(EndpointPlan endpoint, int maxInARow, Consumer<EndpointStatus> ejected) {
         int slot = endpoint.status().slot();
         inFlight[slot]--;
         failures[slot]++;
         consecutiveFailures[slot]++;
-        if (mostInARow > 0 && consecutiveFailures[slot] % mostInARow == 0) {
+        if (maxInARow > 0 && consecutiveFailures[slot] % maxInARow == 0) {
             ejected.accept(endpoint.status());
         }
     }

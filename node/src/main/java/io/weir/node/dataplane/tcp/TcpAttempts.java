@@ -184,8 +184,8 @@ final class TcpAttempts {
         current = null;
         EndpointPlan target = attempt.target;
         traffic.pools().closed(target);
-        int most = upstream.model().health().passive().consecutiveFailures();
-        loop.counters().failed(target, most, loop.ejected());
+        int max = upstream.model().health().passive().consecutiveFailures();
+        loop.counters().failed(target, max, loop.ejected());
         retry(target, why);
     }
 

@@ -20,11 +20,11 @@ final class AcquireQueue {
     /**
      * Enqueues the request; returns false if the queue is full.
      *
-     * @param most the limit across all loops
+     * @param max the limit across all loops
      * @param alone whether this loop has no connection
      */
-    boolean join(PendingAcquire wait, int most, boolean alone) {
-        if (!gate.tryWait(most)) {
+    boolean join(PendingAcquire wait, int max, boolean alone) {
+        if (!gate.tryWait(max)) {
             return false;
         }
         waiting.add(wait);

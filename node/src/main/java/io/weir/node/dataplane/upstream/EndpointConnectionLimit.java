@@ -18,14 +18,14 @@ final class EndpointConnectionLimit {
         pools.add(pool);
     }
 
-    /** @param most 0: unbounded */
-    boolean tryOpen(int most) {
-        if (most == 0) {
+    /** @param max 0: unbounded */
+    boolean tryOpen(int max) {
+        if (max == 0) {
             open.incrementAndGet();
             return true;
         }
         int now = open.get();
-        while (now < most) {
+        while (now < max) {
             if (open.compareAndSet(now, now + 1)) {
                 return true;
             }
@@ -41,8 +41,8 @@ final class EndpointConnectionLimit {
         }
     }
 
-    boolean tryWait(int most) {
-        if (waiting.incrementAndGet() <= most) {
+    boolean tryWait(int max) {
+        if (waiting.incrementAndGet() <= max) {
             return true;
         }
         waiting.decrementAndGet();

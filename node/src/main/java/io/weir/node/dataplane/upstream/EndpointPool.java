@@ -65,9 +65,9 @@ final class EndpointPool {
     private void request(PendingAcquire wait) {
         if (sharing && shared.willHaveRoom()) {
             shared.await(wait);
-        } else if (!shared.allowsNoStreams() && gate.tryOpen(settings().mostConnections())) {
+        } else if (!shared.allowsNoStreams() && gate.tryOpen(settings().maxConnections())) {
             connect(wait);
-        } else if (!waiting.join(wait, settings().mostWaiting(), open == 0)) {
+        } else if (!waiting.join(wait, settings().maxWaiting(), open == 0)) {
             wait.fail(UpstreamFailure.OVERLOADED);
         }
     }
@@ -319,7 +319,7 @@ final class EndpointPool {
     private void serve() {
         while (!waiting.isEmpty()
                 && !shared.allowsNoStreams()
-                && gate.tryOpen(settings().mostConnections())) {
+                && gate.tryOpen(settings().maxConnections())) {
             PendingAcquire next = waiting.next();
             if (next == null) {
                 gate.closed();

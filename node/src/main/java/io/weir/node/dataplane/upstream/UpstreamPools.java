@@ -105,8 +105,8 @@ public final class UpstreamPools {
     record EndpointSettings(
             UpstreamPlan upstream,
             EndpointPlan endpoint,
-            int mostConnections,
-            int mostWaiting,
+            int maxConnections,
+            int maxWaiting,
             int connectMillis,
             long idleNanos) {
 

@@ -191,9 +191,9 @@ public final class CertificateRules {
             };
         }
 
-        private Optional<String> less(int least) {
-            return bits < least
-                    ? Optional.of(algorithm + " of " + bits + " bits (expected " + least + " or more)")
+        private Optional<String> less(int min) {
+            return bits < min
+                    ? Optional.of(algorithm + " of " + bits + " bits (expected " + min + " or more)")
                     : Optional.empty();
         }
 

@@ -89,9 +89,9 @@ public record OrderState(
      */
     public OrderState failed(Instant now, String why, Optional<Instant> retryAfter, double jitter) {
         Instant next = now.plus(backoff(failures, jitter));
-        Instant most = now.plus(MAX_ASKED_LENGTH);
+        Instant max = now.plus(MAX_ASKED_LENGTH);
         if (retryAfter.isPresent() && retryAfter.get().isAfter(next)) {
-            next = retryAfter.get().isBefore(most) ? retryAfter.get() : most;
+            next = retryAfter.get().isBefore(max) ? retryAfter.get() : max;
         }
         return new OrderState(terms, heldTerms, failures, since, false, next, why);
     }

@@ -64,13 +64,13 @@ public final class AcceptEncoding {
 
     private Optional<ContentCoding> best(List<ContentCoding> offered) {
         ContentCoding best = null;
-        int most = identity == UNSPECIFIED ? 0 : identity;
+        int max = identity == UNSPECIFIED ? 0 : identity;
         for (ContentCoding coding : offered) {
             int weight = weights.getOrDefault(coding, others);
-            boolean better = best == null ? weight >= most && weight > 0 : weight > most;
+            boolean better = best == null ? weight >= max && weight > 0 : weight > max;
             if (better) {
                 best = coding;
-                most = weight;
+                max = weight;
             }
         }
         return Optional.ofNullable(best);

@@ -143,8 +143,8 @@ public final class NodeLeases {
 
     /** All nodes together prefetch at most a quarter of the bucket, because leased capacity does not refill. */
     private long ahead(LimitSpec limit, long expected) {
-        long most = limit.burst() / (4L * Math.max(1, membership.members.size()));
-        long ahead = Math.min(expected, most);
+        long max = limit.burst() / (4L * Math.max(1, membership.members.size()));
+        long ahead = Math.min(expected, max);
         return ahead < MIN_AHEAD ? 0 : ahead;
     }
 

@@ -209,8 +209,8 @@ public final class AddressSet {
             int slash = text.indexOf('/');
             String address = slash < 0 ? text : text.substring(0, slash);
             boolean v4 = address.indexOf(':') < 0;
-            int most = v4 ? 32 : 128;
-            int bits = slash < 0 ? most : IpAddress.number(text.substring(slash + 1), most);
+            int max = v4 ? 32 : 128;
+            int bits = slash < 0 ? max : IpAddress.number(text.substring(slash + 1), max);
             if (bits < 0) {
                 return Optional.empty();
             }

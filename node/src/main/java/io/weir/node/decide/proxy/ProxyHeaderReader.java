@@ -50,8 +50,8 @@ public final class ProxyHeaderReader {
     }
 
     private static ProxyParseResult line(byte[] received) {
-        int most = Math.min(received.length, MAX_LINE_LENGTH);
-        for (int i = 0; i < most; i++) {
+        int max = Math.min(received.length, MAX_LINE_LENGTH);
+        for (int i = 0; i < max; i++) {
             if (received[i] == '\r') {
                 if (i + 1 == received.length) {
                     return ProxyParseResult.Other.MORE;

@@ -65,11 +65,11 @@ public final class SessionTable {
         return count;
     }
 
-    /** At most {@code most} assignments of the upstream, most recently used last. */
-    public synchronized List<Map.Entry<String, String>> list(String upstream, int most) {
+    /** At most {@code max} assignments of the upstream, most recently used last. */
+    public synchronized List<Map.Entry<String, String>> list(String upstream, int max) {
         List<Map.Entry<String, String>> found = new ArrayList<>();
         for (Map.Entry<SessionKey, Assignment> entry : byUse.entrySet()) {
-            if (found.size() < most && entry.getKey().upstream().equals(upstream)) {
+            if (found.size() < max && entry.getKey().upstream().equals(upstream)) {
                 found.add(Map.entry(entry.getKey().key(), entry.getValue().endpoint));
             }
         }

@@ -15,7 +15,7 @@ public final class ReplayCache {
 
     private final Map<Mark, Boolean> marks = new HashMap<>();
     private final TreeMap<Long, List<Mark>> byEnd = new TreeMap<>();
-    private final int most;
+    private final int max;
     private long begunSeconds;
     private long forgotten = Long.MIN_VALUE;
 
@@ -33,11 +33,11 @@ public final class ReplayCache {
 
     /**
      * @param begunSeconds when recording starts, in Unix time
-     * @param most the capacity
+     * @param max the capacity
      */
-    public ReplayCache(long begunSeconds, int most) {
+    public ReplayCache(long begunSeconds, int max) {
         this.begunSeconds = begunSeconds;
-        this.most = most;
+        this.max = max;
     }
 
     /** Moves the start of recording to now (Unix seconds), since other nodes did not query this one earlier. */
@@ -60,7 +60,7 @@ public final class ReplayCache {
         if (createdSeconds - latestSeconds <= begunSeconds) {
             return Vote.ABSTAINS;
         }
-        if (marks.size() >= most || untilSeconds / SLICE_SECONDS < forgotten) {
+        if (marks.size() >= max || untilSeconds / SLICE_SECONDS < forgotten) {
             return Vote.FULL;
         }
         marks.put(mark, true);

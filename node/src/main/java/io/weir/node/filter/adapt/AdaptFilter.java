@@ -91,7 +91,7 @@ final class AdaptFilter implements Filter {
     }
 
     private Outcome collect(FilterContext exchange, Supplier<Outcome> then) {
-        Outcome collected = exchange.body().collect(version.mostBytes(), () -> {
+        Outcome collected = exchange.body().collect(version.maxBytes(), () -> {
             Outcome outcome = then.get();
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -257,7 +257,7 @@ final class AdaptFilter implements Filter {
         String requestId = exchange.requestId();
         exchange.response().translate(() -> new AdaptedAnswer(version, operations, host, head, requestId, workers));
         if (reads || version.chain().readsResponse(operations, BAD)) {
-            exchange.response().decode(version.mostBytes());
+            exchange.response().decode(version.maxBytes());
         }
     }
 

@@ -73,7 +73,7 @@ final class AdaptedAnswer implements AnswerTranslation {
             pass(to);
         } else if (isCoded()) {
             bad("The response has a content coding that was not requested", to);
-        } else if (head.headers().contentLength() > version.mostBytes()) {
+        } else if (head.headers().contentLength() > version.maxBytes()) {
             tooLarge(to);
         } else {
             body = new ByteArrayOutputStream();
@@ -160,7 +160,7 @@ final class AdaptedAnswer implements AnswerTranslation {
         if (kept == null) {
             return; // already reported as too large
         }
-        if (kept.size() + data.length > version.mostBytes()) {
+        if (kept.size() + data.length > version.maxBytes()) {
             body = null;
             tooLarge(to);
         } else {

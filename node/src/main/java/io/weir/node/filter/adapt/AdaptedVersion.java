@@ -20,11 +20,11 @@ import java.util.concurrent.Executor;
  * A compiled adapted version. Immutable.
  *
  * @param fieldsRead the request headers that rules read
- * @param mostBytes larger JSON bodies are rejected
+ * @param maxBytes larger JSON bodies are rejected
  * @param smallBytes larger bodies are adapted on workers, to keep the event loop free
  */
 public record AdaptedVersion(
-        AdaptationChain chain, VersionNaming naming, List<HeaderName> fieldsRead, int mostBytes, int smallBytes) {
+        AdaptationChain chain, VersionNaming naming, List<HeaderName> fieldsRead, int maxBytes, int smallBytes) {
     /** Guards against bodies whose processing time is out of proportion to their size. */
     static final JsonLimits LIMITS = new JsonLimits(100, 100_000, 1_000_000, Integer.MAX_VALUE, 10_000, false);
 

@@ -289,11 +289,11 @@ final class LoginEndpoints {
 
     /** @param value empty deletes the session cookie */
     void setSession(FilterContext exchange, String value) {
-        long most = policy.session().lifetime().toSeconds();
+        long max = policy.session().lifetime().toSeconds();
         cookies.write(
                 exchange,
                 value,
-                attributes(exchange, "/", (int) Math.min(most, Integer.MAX_VALUE)),
+                attributes(exchange, "/", (int) Math.min(max, Integer.MAX_VALUE)),
                 attributes(exchange, "/", 0));
     }
 

@@ -33,7 +33,7 @@ final class SignedRequestCheck {
             byte[] base,
             byte[] signature,
             @Nullable Predicate<byte[]> body,
-            int mostBodyBytes,
+            int maxBodyBytes,
             ReplayDetector.@Nullable Mark mark,
             FailedLogin guess) {}
 
@@ -79,7 +79,7 @@ final class SignedRequestCheck {
         if (!(signer instanceof Result.ValidCredential) || claim.body() == null) {
             return afterBody(signer);
         }
-        return switch (exchange.body().collect(claim.mostBodyBytes(), () -> resume(withBody(signer)))) {
+        return switch (exchange.body().collect(claim.maxBodyBytes(), () -> resume(withBody(signer)))) {
             case CONTINUE -> withBody(signer);
             case RESPONDED -> Result.ANSWERED;
             case WAIT -> Result.PENDING;

@@ -31,23 +31,23 @@ final class ContentDecoder implements AutoCloseable {
     private final List<Decompressor> steps = new ArrayList<>(2);
 
     private final long[] made;
-    private final long mostBytes;
-    private final int mostRatio;
+    private final long maxBytes;
+    private final int maxRatio;
     private long given;
     private byte[] data = NOTHING;
 
     /**
      * @param codings in the order of {@code Content-Encoding}
-     * @param mostBytes the output limit of each stage
-     * @param mostRatio the limit on output relative to input; 0 for none
+     * @param maxBytes the output limit of each stage
+     * @param maxRatio the limit on output relative to input; 0 for none
      */
-    ContentDecoder(List<ContentCoding> codings, long mostBytes, int mostRatio) {
+    ContentDecoder(List<ContentCoding> codings, long maxBytes, int maxRatio) {
         for (int i = codings.size() - 1; i >= 0; i--) {
             steps.add(Codings.decompressor(codings.get(i)));
         }
         made = new long[steps.size()];
-        this.mostBytes = mostBytes;
-        this.mostRatio = mostRatio;
+        this.maxBytes = maxBytes;
+        this.maxRatio = maxRatio;
     }
 
     /** The output exceeds a limit. */
@@ -71,8 +71,8 @@ final class ContentDecoder implements AutoCloseable {
             byte[] piece = steps.get(step).next();
             if (piece.length > 0) {
                 made[step] += piece.length;
-                boolean swells = mostRatio > 0 && made[step] > RATIO_EXEMPT_BYTES && made[step] / mostRatio >= given;
-                if (made[step] > mostBytes || swells) {
+                boolean swells = maxRatio > 0 && made[step] > RATIO_EXEMPT_BYTES && made[step] / maxRatio >= given;
+                if (made[step] > maxBytes || swells) {
                     throw new TooLarge();
                 }
                 return piece;

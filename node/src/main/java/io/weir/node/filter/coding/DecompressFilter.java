@@ -66,18 +66,18 @@ public final class DecompressFilter implements Filter {
                 Problem.of(400, "malformed-coding", "The body does not match its Content-Encoding");
 
         private final ContentDecoder decoding;
-        private final int mostBytes;
+        private final int maxBytes;
         private long given;
 
         DecodedRequest(List<ContentCoding> codings, CodingPolicy.Decompress policy) {
             decoding = new ContentDecoder(codings, policy.mostBytes(), policy.mostRatio());
-            mostBytes = policy.mostBytes();
+            maxBytes = policy.mostBytes();
         }
 
         @Override
         public void onData(byte[] data, Request to) {
             given += data.length;
-            if (given > mostBytes) {
+            if (given > maxBytes) {
                 to.reject(TOO_LARGE);
             } else {
                 decoding.feed(data);

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DecompressedResponse implements AnswerTranslation {
 
-    private final long mostBytes;
+    private final long maxBytes;
     private final boolean isHead;
     private @Nullable ContentDecoder decoding;
 
-    /** @param mostBytes of the decoded body */
-    public DecompressedResponse(long mostBytes, boolean isHead) {
-        this.mostBytes = mostBytes;
+    /** @param maxBytes of the decoded body */
+    public DecompressedResponse(long maxBytes, boolean isHead) {
+        this.maxBytes = maxBytes;
         this.isHead = isHead;
     }
 
@@ -45,7 +45,7 @@ public final class DecompressedResponse implements AnswerTranslation {
             to.passThrough(status, lines.bytes());
         } else {
             if (!isHead) {
-                decoding = new ContentDecoder(codings.get(), mostBytes, 0);
+                decoding = new ContentDecoder(codings.get(), maxBytes, 0);
             }
             to.head(status, lines.onBodyReplaced().drop("content-encoding").bytes());
         }

@@ -39,7 +39,7 @@ class ClusterPurgesTest {
         }
 
         @Override
-        public List<Found> find(String url, int most) {
+        public List<Found> find(String url, int max) {
             return List.of();
         }
 

@@ -41,7 +41,7 @@ class ConfigSimulationTest {
         long highest;
         boolean up = true;
         boolean ready;
-        long mostLive;
+        long maxLive;
         int starts;
     }
 
@@ -228,8 +228,8 @@ class ConfigSimulationTest {
                         .isTrue();
                 assertThat(has.number())
                         .as("%s: revisions rise on %s", when, entry.getKey())
-                        .isGreaterThanOrEqualTo(entry.getValue().mostLive);
-                entry.getValue().mostLive = has.number();
+                        .isGreaterThanOrEqualTo(entry.getValue().maxLive);
+                entry.getValue().maxLive = has.number();
                 if (entry.getValue().ready) {
                     assertThat(has.number())
                             .as("%s: %s has what was acknowledged", when, entry.getKey())

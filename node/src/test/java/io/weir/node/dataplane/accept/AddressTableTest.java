@@ -92,7 +92,7 @@ final class AddressTableTest {
     /** Several loops accept for one address; each connection enters and leaves. */
     @Test
     void loopsThatAcceptAtOnceCountRight() throws InterruptedException {
-        int most = 3;
+        int max = 3;
         AddressTable table = new AddressTable();
         AtomicInteger open = new AtomicInteger();
         AtomicInteger highest = new AtomicInteger();
@@ -100,7 +100,7 @@ final class AddressTableTest {
         Runnable loop = () -> {
             for (int i = 0; i < 20_000; i++) {
                 ClientAddressState visitor = Objects.requireNonNull(table.of(address("10.0.0.1"), 0));
-                ClientAddressState.Entry entry = visitor.enter(most);
+                ClientAddressState.Entry entry = visitor.enter(max);
                 if (entry == ClientAddressState.Entry.IN) {
                     highest.accumulateAndGet(open.incrementAndGet(), Math::max);
                     entered.incrementAndGet();
@@ -120,7 +120,7 @@ final class AddressTableTest {
             thread.join();
         }
         assertThat(entered.get()).isPositive();
-        assertThat(highest.get()).isBetween(1, most);
+        assertThat(highest.get()).isBetween(1, max);
         assertThat(table.size()).isZero();
     }
 }

@@ -71,7 +71,7 @@ class HostileHttp2Test {
     }
 
     /** Frames, sent again and again up to a bound. */
-    private record Flood(String name, byte[] opening, byte[] frames, int most, Http2Code code) {
+    private record Flood(String name, byte[] opening, byte[] frames, int max, Http2Code code) {
         @Override
         public String toString() {
             return name + ": " + code;
@@ -167,7 +167,7 @@ class HostileHttp2Test {
             for (int i = 0; i < 100; i++) {
                 some.writeBytes(flood.frames());
             }
-            int sent = sendUntilClosed(client, some.toByteArray(), flood.most() / 100);
+            int sent = sendUntilClosed(client, some.toByteArray(), flood.max() / 100);
             assertThat(client.goneAway().code())
                     .as("%s after %d00", flood, sent)
                     .isEqualTo(flood.code());
@@ -176,10 +176,10 @@ class HostileHttp2Test {
         canary();
     }
 
-    private static int sendUntilClosed(FrameClient client, byte[] bytes, int most) {
+    private static int sendUntilClosed(FrameClient client, byte[] bytes, int max) {
         int sent = 0;
         try {
-            while (sent < most) {
+            while (sent < max) {
                 client.raw(bytes);
                 sent++;
             }

@@ -80,10 +80,10 @@ class PrioritiesTest {
                         Documents.to(backend).listener("protocols: [h2c]").toString());
                 FrameClient client = FrameClient.plain(gateway.address("public"))) {
             int first = closeWindow(client);
-            int least = client.get("/a", "priority", "u=7");
+            int min = client.get("/a", "priority", "u=7");
             int usual = client.get("/b");
-            int most = client.get("/c", "priority", "u=0");
-            assertThat(order(client, first, List.of(least, usual, most))).containsExactly(most, usual, least);
+            int max = client.get("/c", "priority", "u=0");
+            assertThat(order(client, first, List.of(min, usual, max))).containsExactly(max, usual, min);
         }
     }
 
@@ -194,10 +194,10 @@ class PrioritiesTest {
                     update(client, 9, "u=5"); // of one that never comes
                     int usual = client.get("/a", "priority", "u=2");
                     client.head(usual);
-                    int least = client.get("/b", "priority", "u=1");
-                    client.head(least);
-                    int most = client.get("/c");
-                    return List.of(usual, least, most);
+                    int min = client.get("/b", "priority", "u=1");
+                    client.head(min);
+                    int max = client.get("/c");
+                    return List.of(usual, min, max);
                 }))
                 .containsExactly(7, 3, 5);
     }

@@ -97,8 +97,8 @@ class RandomFramesTest {
         }
     }
 
-    private byte[] payload(int most) {
-        byte[] bytes = new byte[random.nextInt(most)];
+    private byte[] payload(int max) {
+        byte[] bytes = new byte[random.nextInt(max)];
         random.nextBytes(bytes);
         return bytes;
     }

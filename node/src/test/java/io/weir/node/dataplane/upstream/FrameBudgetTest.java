@@ -25,9 +25,9 @@ final class FrameBudgetTest {
         "10, 3000, and so many a second meanwhile",
         "1000, 4000, but never more at once",
     })
-    void framesThatBringNothingAreBoundedAtOnceAndInTime(long seconds, int most, String reason) {
+    void framesThatBringNothingAreBoundedAtOnceAndInTime(long seconds, int max, String reason) {
         FrameBudget budget = new FrameBudget(7 * SECOND);
-        assertThat(spendAll(budget, (7 + seconds) * SECOND)).as(reason).isEqualTo(most);
+        assertThat(spendAll(budget, (7 + seconds) * SECOND)).as(reason).isEqualTo(max);
     }
 
     @Test

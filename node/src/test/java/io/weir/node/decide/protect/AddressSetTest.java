@@ -86,15 +86,15 @@ final class AddressSetTest {
             }
         };
         assertThat(Allocations.leastOf(round)).isZero();
-        long least = Long.MAX_VALUE;
+        long min = Long.MAX_VALUE;
         for (int i = 0; i < 200; i++) {
             long before = System.nanoTime();
             round.run();
-            least = Math.min(least, System.nanoTime() - before);
+            min = Math.min(min, System.nanoTime() - before);
         }
-        System.out.printf("100,000 networks: %d ns a look-up%n", least / addresses.length);
+        System.out.printf("100,000 networks: %d ns a look-up%n", min / addresses.length);
         assertThat(found[0]).isPositive();
-        assertThat(least / addresses.length).as("nanoseconds of the best round").isLessThan(1000);
+        assertThat(min / addresses.length).as("nanoseconds of the best round").isLessThan(1000);
     }
 
     private static AddressSet set(String... networks) {

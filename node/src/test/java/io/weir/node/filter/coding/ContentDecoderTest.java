@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ContentDecoderTest {
     private static final byte[] NOTHING = {};
 
-    private static byte[] decoded(List<ContentCoding> codings, long most, int ratio, byte[]... pieces)
+    private static byte[] decoded(List<ContentCoding> codings, long max, int ratio, byte[]... pieces)
             throws ContentCodingException, ContentDecoder.TooLarge {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        try (ContentDecoder decoding = new ContentDecoder(codings, most, ratio)) {
+        try (ContentDecoder decoding = new ContentDecoder(codings, max, ratio)) {
             for (byte[] piece : pieces) {
                 decoding.feed(piece);
                 for (byte[] out = decoding.next(); out.length > 0; out = decoding.next()) {
@@ -83,7 +83,7 @@ final class ContentDecoderTest {
         for (long seed = 0; seed < 150; seed++) {
             Random random = new Random(seed);
             byte[] plain = some(random);
-            int level = 1 + random.nextInt(coding.mostLevel());
+            int level = 1 + random.nextInt(coding.maxLevel());
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             try (Compressor compressor = Codings.compressor(coding, level)) {
                 for (byte[] piece : pieces(random, plain)) {

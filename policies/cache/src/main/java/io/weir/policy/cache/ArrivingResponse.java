@@ -83,8 +83,8 @@ record ArrivingResponse(
         }
 
         @Override
-        public ByteBuffer from(long position, int most) {
-            return source().from(position, most);
+        public ByteBuffer from(long position, int max) {
+            return source().from(position, max);
         }
 
         @Override

@@ -67,8 +67,8 @@ final class CachePolicyReader {
         long size = NumberFields.size(fields, "size", CachePolicy.DISK, MIN_DISK, MAX_DISK);
         fields.end();
         if (size < DISK_ENTRIES * entry) {
-            String least = Units.size(DISK_ENTRIES * entry);
-            fields.mistake("size", "is too small for entries of max-entry", "at least " + least);
+            String min = Units.size(DISK_ENTRIES * entry);
+            fields.mistake("size", "is too small for entries of max-entry", "at least " + min);
         }
         return new CachePolicy.Disk(path, size);
     }

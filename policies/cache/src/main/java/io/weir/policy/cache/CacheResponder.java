@@ -309,12 +309,12 @@ final class CacheResponder {
             }
 
             @Override
-            public ByteBuffer from(long position, int most) {
+            public ByteBuffer from(long position, int max) {
                 long before = 0;
                 for (Piece piece : pieces) {
                     long within = position - before;
                     if (within < piece.length()) {
-                        int count = (int) Math.min(most, piece.length() - within);
+                        int count = (int) Math.min(max, piece.length() - within);
                         return bytes(piece, within, count);
                     }
                     before += piece.length();

@@ -505,11 +505,11 @@ final class CacheStore {
     }
 
     /** The entries for a URL. Scans the whole cache. */
-    List<Caches.Found> find(String url, int most) {
+    List<Caches.Found> find(String url, int max) {
         Purge address = new Purge(Purge.Kind.URL, rule.url(url));
         List<Caches.Found> found = new ArrayList<>();
         entries.forEach(entry -> {
-            if (found.size() < most && entry.place().matches(address) && !isPurged(entry)) {
+            if (found.size() < max && entry.place().matches(address) && !isPurged(entry)) {
                 found.add(found(entry));
             }
         });

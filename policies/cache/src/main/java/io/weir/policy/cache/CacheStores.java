@@ -232,8 +232,8 @@ public final class CacheStores implements Caches {
     }
 
     @Override
-    public List<Caches.Found> find(String url, int most) {
-        return named().stream().flatMap(store -> store.find(url, most).stream()).toList();
+    public List<Caches.Found> find(String url, int max) {
+        return named().stream().flatMap(store -> store.find(url, max).stream()).toList();
     }
 
     @Override

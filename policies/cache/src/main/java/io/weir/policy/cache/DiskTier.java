@@ -36,8 +36,8 @@ final class DiskTier {
     private static final int MAX_KEY_LENGTH = 8 << 10;
 
     private final String name;
-    private final long mostBytes;
-    private final long mostPending;
+    private final long maxBytes;
+    private final long maxPending;
     private final Predicate<CachedResponse> purged;
     private final DiskWriter writer;
     private final ThreadPoolExecutor readers;
@@ -69,10 +69,10 @@ final class DiskTier {
             PurgeSyncState trust,
             Predicate<CachedResponse> purged) {
         this.name = policy.name();
-        this.mostBytes = disk.sizeBytes();
-        this.mostPending = policy.memoryBytes() / PART_OF_ALL;
+        this.maxBytes = disk.sizeBytes();
+        this.maxPending = policy.memoryBytes() / PART_OF_ALL;
         this.purged = purged;
-        this.writer = new DiskWriter(name, folder, mostBytes, trust, alive(folder, policy));
+        this.writer = new DiskWriter(name, folder, maxBytes, trust, alive(folder, policy));
         readers = new ThreadPoolExecutor(
                 2, 2, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_READS), task -> thread(task, "read"));
         readers.allowCoreThreadTimeOut(true);
@@ -170,8 +170,8 @@ final class DiskTier {
     /** Queues a write. Any older disk copy is out of date immediately. */
     void write(String key, MemoryEntry entry) {
         long bytes = entry.weight();
-        boolean fits = bytes <= mostBytes / PART_OF_ALL
-                && pendingBytes.get() + bytes <= mostPending
+        boolean fits = bytes <= maxBytes / PART_OF_ALL
+                && pendingBytes.get() + bytes <= maxPending
                 && key.length() <= MAX_KEY_LENGTH;
         if (writer.isOff() || !fits || !entry.retain()) {
             drop(key);
@@ -293,7 +293,7 @@ final class DiskTier {
                 !off,
                 off || known == null ? 0 : known.count(),
                 off || known == null ? 0 : known.bytes(),
-                mostBytes,
+                maxBytes,
                 found.sum(),
                 corrupt.sum());
     }

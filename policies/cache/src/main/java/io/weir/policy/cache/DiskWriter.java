@@ -22,7 +22,7 @@ final class DiskWriter implements Runnable {
 
     private final String name;
     private final Path folder;
-    private final long mostBytes;
+    private final long maxBytes;
     private final DiskTier.PurgeSyncState trust;
     private final PurgeSyncMarker alive;
     private final LinkedBlockingQueue<Work> work = new LinkedBlockingQueue<>();
@@ -40,10 +40,10 @@ final class DiskWriter implements Runnable {
     }
 
     /** @param name of the cache */
-    DiskWriter(String name, Path folder, long mostBytes, DiskTier.PurgeSyncState trust, PurgeSyncMarker alive) {
+    DiskWriter(String name, Path folder, long maxBytes, DiskTier.PurgeSyncState trust, PurgeSyncMarker alive) {
         this.name = name;
         this.folder = folder;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.trust = trust;
         this.alive = alive;
     }
@@ -51,7 +51,7 @@ final class DiskWriter implements Runnable {
     /** Returns when it is closed or switched off. */
     @Override
     public void run() {
-        try (DiskLog log = DiskLog.open(folder, mostBytes)) {
+        try (DiskLog log = DiskLog.open(folder, maxBytes)) {
             ours = true;
             DiskContent opened = DiskContent.open(log, alive, System.currentTimeMillis());
             prepare(opened);

@@ -99,14 +99,14 @@ final class GrowingBody implements StreamingResponse.Body {
     }
 
     @Override
-    public synchronized ByteBuffer from(long position, int most) {
+    public synchronized ByteBuffer from(long position, int max) {
         if (position >= received) {
             return NOTHING;
         }
         int found = Arrays.binarySearch(starts, 0, count, position);
         int part = found >= 0 ? found : -found - 2;
         int offset = (int) (position - starts[part]);
-        return parts[part].slice(offset, Math.min(most, parts[part].remaining() - offset));
+        return parts[part].slice(offset, Math.min(max, parts[part].remaining() - offset));
     }
 
     @Override

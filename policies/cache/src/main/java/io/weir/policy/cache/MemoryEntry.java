@@ -102,9 +102,9 @@ class MemoryEntry extends CacheSlot implements StoredBody {
     }
 
     @Override
-    public ByteBuffer from(long position, int most) {
+    public ByteBuffer from(long position, int max) {
         int start = EntryBytes.bodyStart(slab(), at()) + (int) position;
-        return slab().slice(start, (int) Math.min(most, length() - position));
+        return slab().slice(start, (int) Math.min(max, length() - position));
     }
 
     @Override

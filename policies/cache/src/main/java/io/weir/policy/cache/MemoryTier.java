@@ -28,12 +28,12 @@ final class MemoryTier {
     private final Decoded decoded;
     private final CacheStats stats;
 
-    MemoryTier(long most, CacheStats figures) {
+    MemoryTier(long max, CacheStats figures) {
         this.stats = figures;
-        memory = new MemoryEntry.Memory(new SlabAllocator(most), new RouteIds());
-        decoded = new Decoded(most);
+        memory = new MemoryEntry.Memory(new SlabAllocator(max), new RouteIds());
+        decoded = new Decoded(max);
         slots = Caffeine.newBuilder()
-                .maximumWeight(most - most / LEFT_FREE)
+                .maximumWeight(max - max / LEFT_FREE)
                 .weigher((CacheSlot key, CacheSlot slot) -> slot.weight())
                 .executor(Runnable::run)
                 .removalListener(this::removed)

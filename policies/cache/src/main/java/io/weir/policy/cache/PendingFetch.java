@@ -88,9 +88,9 @@ final class PendingFetch {
     }
 
     /** Marks this node as fetching or receiving the response; waiters wait at most this long. */
-    void fetching(long mostNanos) {
+    void fetching(long maxNanos) {
         fetchedHere = true;
-        fetchedUntil = clock.getAsLong() + mostNanos;
+        fetchedUntil = clock.getAsLong() + maxNanos;
         fetched = true;
     }
 

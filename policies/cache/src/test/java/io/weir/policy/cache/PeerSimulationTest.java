@@ -650,13 +650,13 @@ final class PeerSimulationTest {
             300 | 3 | 0 | 0 | nothing that was purged is given
             400 | 3 | 2 | 1 | whatever dies meanwhile
             """)
-    void inWhateverOrderThingsHappen(int schedules, int mostPurges, int mostDeaths, int mostFreezes, String reason) {
+    void inWhateverOrderThingsHappen(int schedules, int maxPurges, int maxDeaths, int maxFreezes, String reason) {
         for (long seed = 0; seed < schedules; seed++) {
-            run(seed, mostPurges, mostDeaths, mostFreezes);
+            run(seed, maxPurges, maxDeaths, maxFreezes);
         }
     }
 
-    private void run(long seed, int mostPurges, int mostDeaths, int mostFreezes) {
+    private void run(long seed, int maxPurges, int maxDeaths, int maxFreezes) {
         schedule = new Schedule(seed);
         nodes.clear();
         calls.clear();
@@ -675,14 +675,14 @@ final class PeerSimulationTest {
         for (int event = 0; event < 60; event++) {
             String name = "n" + (1 + random.nextInt(3));
             int what = random.nextInt(12);
-            if (what == 0 && purged < mostPurges) {
+            if (what == 0 && purged < maxPurges) {
                 purged++;
                 purge();
-            } else if (what == 1 && deaths < mostDeaths) {
+            } else if (what == 1 && deaths < maxDeaths) {
                 deaths++;
                 kill(name);
                 startAgain(name);
-            } else if (what == 2 && freezes < mostFreezes) {
+            } else if (what == 2 && freezes < maxFreezes) {
                 freezes++;
                 freeze(name);
             } else {

@@ -160,17 +160,17 @@ final class QueryChecker {
         }
 
         private long within(JsonNode value) {
-            long most = 0;
+            long max = 0;
             for (Map.Entry<String, JsonNode> member : value.properties()) {
                 long own = lists.contains(member.getKey()) ? number(member.getValue()) : 0;
-                most = Math.max(most, Math.max(own, within(member.getValue())));
+                max = Math.max(max, Math.max(own, within(member.getValue())));
             }
             if (value.isArray()) {
                 for (JsonNode item : value) {
-                    most = Math.max(most, within(item));
+                    max = Math.max(max, within(item));
                 }
             }
-            return most;
+            return max;
         }
     }
 

@@ -51,7 +51,7 @@ final class QueryReader {
     private final ParserOptions options;
     private final FieldCosts costs;
 
-    QueryReader(int mostTokens, FieldCosts costs) {
+    QueryReader(int maxTokens, FieldCosts costs) {
         this.costs = costs;
         this.options = ParserOptions.newParserOptions()
                 .captureIgnoredChars(false)
@@ -59,7 +59,7 @@ final class QueryReader {
                 .captureSourceLocation(false)
                 .readerTrackData(false)
                 .redactTokenParserErrorMessages(true)
-                .maxTokens(mostTokens)
+                .maxTokens(maxTokens)
                 .maxWhitespaceTokens(200_000)
                 .maxRuleDepth(MAX_RULE_DEPTH)
                 .build();

@@ -242,12 +242,12 @@ final class Scalars {
         }
 
         /** Null when it has a fraction or is out of the bounds. */
-        static @Nullable BigInteger whole(@Nullable BigDecimal number, BigInteger least, BigInteger most) {
+        static @Nullable BigInteger whole(@Nullable BigDecimal number, BigInteger min, BigInteger max) {
             if (number == null || number.stripTrailingZeros().scale() > 0) {
                 return null;
             }
             BigInteger whole = number.toBigInteger();
-            return whole.compareTo(least) >= 0 && whole.compareTo(most) <= 0 ? whole : null;
+            return whole.compareTo(min) >= 0 && whole.compareTo(max) <= 0 ? whole : null;
         }
     }
 }

@@ -125,7 +125,7 @@ public final class TranscodeFilter implements Filter {
             exchange.response().addHeader("Accept", "application/json");
             return deny(exchange, GrpcProblems.WRONG_TYPE);
         }
-        Outcome collected = exchange.body().collect(transcoder.mostBytes(), () -> {
+        Outcome collected = exchange.body().collect(transcoder.maxBytes(), () -> {
             Outcome outcome = collected(exchange, found);
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -201,16 +201,16 @@ public final class TranscodeFilter implements Filter {
         private final BindingTable<MethodBinding> bindings;
         private final CallReader calls;
         private final MessageWriter responses;
-        private final int mostBytes;
+        private final int maxBytes;
         private final JsonLimits limits;
 
         private Transcoder(
-                BindingTable<MethodBinding> bindings, CallReader calls, MessageWriter responses, int mostBytes) {
+                BindingTable<MethodBinding> bindings, CallReader calls, MessageWriter responses, int maxBytes) {
             this.bindings = bindings;
             this.calls = calls;
             this.responses = responses;
-            this.mostBytes = mostBytes;
-            this.limits = new JsonLimits(MAX_DEEP, mostBytes, mostBytes, mostBytes, MAX_NAME_LENGTH, false);
+            this.maxBytes = maxBytes;
+            this.limits = new JsonLimits(MAX_DEEP, maxBytes, maxBytes, maxBytes, MAX_NAME_LENGTH, false);
         }
 
         static Transcoder of(byte[] descriptorSet, GrpcPolicy.Transcode policy) throws InvalidDescriptorsException {
@@ -224,8 +224,8 @@ public final class TranscodeFilter implements Filter {
         }
 
         /** The size limit of a message or request body. */
-        int mostBytes() {
-            return mostBytes;
+        int maxBytes() {
+            return maxBytes;
         }
 
         /** @param path normalized */
@@ -271,7 +271,7 @@ public final class TranscodeFilter implements Filter {
         /** @param workers serialize large messages */
         AnswerTranslation response(
                 MethodBinding binding, JsonStreamFormat form, String requestId, BoundedWork workers) {
-            return new TranscodedResponse(binding, responses, mostBytes, form, requestId, workers);
+            return new TranscodedResponse(binding, responses, maxBytes, form, requestId, workers);
         }
     }
 }

@@ -37,17 +37,17 @@ final class TranscodedResponse implements AnswerTranslation {
     private byte @Nullable [] only;
     private boolean begun;
 
-    /** @param mostBytes of one message */
+    /** @param maxBytes of one message */
     TranscodedResponse(
             MethodBinding binding,
             MessageWriter messages,
-            int mostBytes,
+            int maxBytes,
             JsonStreamFormat form,
             String requestId,
             BoundedWork workers) {
         this.binding = binding;
         this.messages = messages;
-        this.frames = new GrpcFrames(mostBytes);
+        this.frames = new GrpcFrames(maxBytes);
         this.form = form;
         this.requestId = requestId;
         this.workers = workers;

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The second stage of {@code grpc-web}: decodes text bodies. Binary bodies are already in gRPC format. */
 public final class WebBodyFilter implements Filter {
-    private final int mostBytes;
+    private final int maxBytes;
 
-    /** @param mostBytes the size limit of a text body */
-    public WebBodyFilter(int mostBytes) {
-        this.mostBytes = mostBytes;
+    /** @param maxBytes the size limit of a text body */
+    public WebBodyFilter(int maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     @Override
@@ -23,7 +23,7 @@ public final class WebBodyFilter implements Filter {
         if (type == null || !type.text() || exchange.body().length() == 0) {
             return Outcome.CONTINUE;
         }
-        Outcome collected = exchange.body().collect(mostBytes, () -> exchange.resume(decode(exchange)));
+        Outcome collected = exchange.body().collect(maxBytes, () -> exchange.resume(decode(exchange)));
         return collected == Outcome.CONTINUE ? decode(exchange) : collected;
     }
 

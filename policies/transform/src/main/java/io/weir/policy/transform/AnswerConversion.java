@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class AnswerConversion implements AnswerTranslation {
     private final ConversionPlan plan;
     private final boolean head;
-    private final int mostBytes;
+    private final int maxBytes;
     private final BoundedWork workers;
     private final String requestId;
     private @Nullable ConversionHead response;
@@ -31,10 +31,10 @@ final class AnswerConversion implements AnswerTranslation {
     private @Nullable StreamedBody<Response> stream;
 
     /** @param head whether the request is HEAD */
-    AnswerConversion(ConversionPlan plan, boolean head, int mostBytes, BoundedWork workers, String requestId) {
+    AnswerConversion(ConversionPlan plan, boolean head, int maxBytes, BoundedWork workers, String requestId) {
         this.plan = plan;
         this.head = head;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.workers = workers;
         this.requestId = requestId;
     }
@@ -59,8 +59,8 @@ final class AnswerConversion implements AnswerTranslation {
                     to);
         } else if (found.streaming().isPresent()) {
             conversion = found;
-            stream = new StreamedBody<>(found.streaming().get(), mostBytes, workers, new Side());
-        } else if (lines.length() > mostBytes) {
+            stream = new StreamedBody<>(found.streaming().get(), maxBytes, workers, new Side());
+        } else if (lines.length() > maxBytes) {
             problem(TransformProblems.TOO_LARGE, to);
         } else {
             conversion = found;
@@ -76,7 +76,7 @@ final class AnswerConversion implements AnswerTranslation {
             pieces.add(data);
         } else if (all == null) {
             to.body(data);
-        } else if (all.size() + (long) data.length > mostBytes) {
+        } else if (all.size() + (long) data.length > maxBytes) {
             body = null;
             problem(TransformProblems.TOO_LARGE, to);
         } else {
@@ -110,7 +110,7 @@ final class AnswerConversion implements AnswerTranslation {
     }
 
     private void whole(Conversion known, byte[] bytes, int status, Response to) {
-        if (bytes.length <= known.mostOnLoop()) {
+        if (bytes.length <= known.maxOnLoop()) {
             converted(known, bytes, status).send(to);
             return;
         }

@@ -12,7 +12,7 @@ interface Conversion {
     int SMALL = 8 * 1024;
 
     /** The largest body converted on the loop; -1 always uses a worker. */
-    default int mostOnLoop() {
+    default int maxOnLoop() {
         return SMALL;
     }
 

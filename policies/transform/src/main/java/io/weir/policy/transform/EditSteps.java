@@ -43,15 +43,15 @@ final class EditSteps {
     }
 
     private final List<Compiled> steps = new ArrayList<>();
-    private final long most;
+    private final long max;
     private final int maxDepth;
 
     /**
-     * @param most the approximate maximum result size in characters
+     * @param max the approximate maximum result size in characters
      * @param deepest the maximum nesting depth
      */
-    EditSteps(BodySteps steps, long most, int deepest) {
-        this.most = most;
+    EditSteps(BodySteps steps, long max, int deepest) {
+        this.max = max;
         this.maxDepth = deepest;
         for (Step step : steps.steps()) {
             this.steps.add(new Compiled(step.when(), compile(step.edit())));
@@ -70,7 +70,7 @@ final class EditSteps {
             };
         }
         Projection projection = Projection.of(((BodySteps.Project) edit).expression());
-        TreeEdit projected = new ProjectionEdit(projection, most, maxDepth);
+        TreeEdit projected = new ProjectionEdit(projection, max, maxDepth);
         return exchange -> projected;
     }
 
@@ -98,7 +98,7 @@ final class EditSteps {
                     operations.add(new JsonPatch.Operation(draft.operation.op(), draft.path, draft.from, value));
                 }
             }
-            return new JsonPatch(operations, patch.skipped(), most, maxDepth);
+            return new JsonPatch(operations, patch.skipped(), max, maxDepth);
         };
     }
 
@@ -110,17 +110,17 @@ final class EditSteps {
                 bound.add(new Bound(step.when, edit));
             }
         }
-        return new BoundSteps(bound, most, maxDepth);
+        return new BoundSteps(bound, max, maxDepth);
     }
 
-    private record BoundSteps(List<Bound> steps, long most, int deepest) implements BodyEdit {
+    private record BoundSteps(List<Bound> steps, long max, int deepest) implements BodyEdit {
         @Override
         public JsonNode edit(JsonNode tree, int status) throws BodyFault {
             JsonNode edited = tree;
             for (Bound step : steps) {
                 if (step.holds(status)) {
                     edited = step.edit.edit(edited);
-                    TreeSize.check(edited, most, deepest);
+                    TreeSize.check(edited, max, deepest);
                 }
             }
             return edited;
@@ -133,11 +133,11 @@ final class EditSteps {
     }
 
     /** Replaces the body with an expression's result. */
-    private record ProjectionEdit(Projection projection, long most, int deepest) implements TreeEdit {
+    private record ProjectionEdit(Projection projection, long max, int deepest) implements TreeEdit {
         @Override
         public JsonNode edit(JsonNode tree) throws BodyFault {
             try {
-                return projection.project(tree, most, deepest);
+                return projection.project(tree, max, deepest);
             } catch (ProjectionException e) {
                 throw switch (e.kind()) {
                     case UNFIT -> EditFaults.of("The projection has no result for this body");
@@ -208,17 +208,17 @@ final class EditSteps {
         private final int deepest;
         private long left;
 
-        private TreeSize(long most, int deepest) {
-            this.left = most;
+        private TreeSize(long max, int deepest) {
+            this.left = max;
             this.deepest = deepest;
         }
 
         /**
-         * @return the remainder of {@code most}
+         * @return the remainder of {@code max}
          * @throws BodyFault if a limit is exceeded
          */
-        static long check(JsonNode tree, long most, int deepest) throws BodyFault {
-            TreeSize size = new TreeSize(most, deepest);
+        static long check(JsonNode tree, long max, int deepest) throws BodyFault {
+            TreeSize size = new TreeSize(max, deepest);
             size.take(tree, 0);
             return size.left;
         }

@@ -20,17 +20,17 @@ final class JsonPatch implements TreeEdit {
 
     private final List<Operation> operations;
     private final boolean skipped;
-    private final long most;
+    private final long max;
     private final int deepest;
 
     /**
      * @param skipped whether a failed patch leaves the body unchanged
-     * @param most the approximate limit on copied characters
+     * @param max the approximate limit on copied characters
      */
-    JsonPatch(List<Operation> operations, boolean skipped, long most, int deepest) {
+    JsonPatch(List<Operation> operations, boolean skipped, long max, int deepest) {
         this.operations = List.copyOf(operations);
         this.skipped = skipped;
-        this.most = most;
+        this.max = max;
         this.deepest = deepest;
     }
 
@@ -49,7 +49,7 @@ final class JsonPatch implements TreeEdit {
 
     private JsonNode apply(JsonNode tree) throws BodyFault {
         JsonNode root = tree;
-        long left = most;
+        long left = max;
         for (int i = 0; i < operations.size(); i++) {
             Operation operation = operations.get(i);
             JsonNode value = operation.value;

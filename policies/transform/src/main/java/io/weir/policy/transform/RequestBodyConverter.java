@@ -19,12 +19,12 @@ final class RequestBodyConverter {
         HeaderName.of("digest"),
     };
 
-    private final int mostBytes;
+    private final int maxBytes;
     private final BoundedWork workers;
 
-    /** @param mostBytes the size limit of a body or, when streaming, of an item */
-    RequestBodyConverter(int mostBytes, BoundedWork workers) {
-        this.mostBytes = mostBytes;
+    /** @param maxBytes the size limit of a body or, when streaming, of an item */
+    RequestBodyConverter(int maxBytes, BoundedWork workers) {
+        this.maxBytes = maxBytes;
         this.workers = workers;
     }
 
@@ -38,10 +38,10 @@ final class RequestBodyConverter {
         Conversion.Streaming how = conversion.streaming().orElse(null);
         if (how != null) {
             describe(exchange, conversion.contentType());
-            exchange.body().translate(mostBytes, () -> new StreamedRequest(how, mostBytes, workers));
+            exchange.body().translate(maxBytes, () -> new StreamedRequest(how, maxBytes, workers));
             return Outcome.CONTINUE;
         }
-        Outcome collected = exchange.body().collect(mostBytes, () -> {
+        Outcome collected = exchange.body().collect(maxBytes, () -> {
             Outcome outcome = collected(exchange, conversion, refusal);
             if (outcome != Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -58,7 +58,7 @@ final class RequestBodyConverter {
         if (body.length == 0 && !conversion.acceptsEmptyBody()) {
             return Outcome.CONTINUE;
         }
-        if (body.length <= conversion.mostOnLoop()) {
+        if (body.length <= conversion.maxOnLoop()) {
             return converted(exchange, conversion, body, refusal).conclude();
         }
         boolean taken = workers.trySubmit(() -> {
@@ -104,9 +104,9 @@ final class RequestBodyConverter {
         private final StreamedBody<Request> items;
         private boolean any;
 
-        /** @param mostBytes of one item */
-        StreamedRequest(Conversion.Streaming how, int mostBytes, BoundedWork workers) {
-            items = new StreamedBody<>(how, mostBytes, workers, new Side());
+        /** @param maxBytes of one item */
+        StreamedRequest(Conversion.Streaming how, int maxBytes, BoundedWork workers) {
+            items = new StreamedBody<>(how, maxBytes, workers, new Side());
         }
 
         /** Faults are client errors, even if part of the body was already forwarded. */

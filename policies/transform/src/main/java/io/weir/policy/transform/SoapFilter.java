@@ -36,7 +36,7 @@ final class SoapFilter implements Filter {
     private final Soap soap;
     private final SoapConversions conversions;
     private final List<BodyEdits> edits;
-    private final int mostBytes;
+    private final int maxBytes;
     private final BoundedWork workers;
     private final RequestBodyConverter bodies;
     private final boolean soapClients;
@@ -45,7 +45,7 @@ final class SoapFilter implements Filter {
         this.soap = soap;
         this.conversions = new SoapConversions(policy, soap);
         this.edits = List.copyOf(edits);
-        this.mostBytes = policy.bodyBytes();
+        this.maxBytes = policy.bodyBytes();
         this.workers = workers;
         this.bodies = new RequestBodyConverter(policy.bodyBytes(), workers);
         this.soapClients = soap.side() == SoapSide.CLIENT;
@@ -96,7 +96,7 @@ final class SoapFilter implements Filter {
         List<BodyEdit> changes = TransformFilter.responseEdits(edits, exchange);
         String id = exchange.requestId();
         ConversionPlan plan = new Plan(changes, id);
-        exchange.response().translate(() -> new AnswerConversion(plan, false, mostBytes, workers, id));
+        exchange.response().translate(() -> new AnswerConversion(plan, false, maxBytes, workers, id));
         exchange.response().decode(Long.MAX_VALUE);
     }
 

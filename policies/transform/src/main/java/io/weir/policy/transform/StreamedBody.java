@@ -42,10 +42,10 @@ final class StreamedBody<T extends BodyTranslation.Body> {
         void refuse(Problem problem, boolean begun, T to);
     }
 
-    /** @param mostBytes the size limit of an item */
-    StreamedBody(Conversion.Streaming how, int mostBytes, BoundedWork workers, Side<T> side) {
+    /** @param maxBytes the size limit of an item */
+    StreamedBody(Conversion.Streaming how, int maxBytes, BoundedWork workers, Side<T> side) {
         this.toLines = how.toLines();
-        this.records = new RecordSplitter(how.pieces(), mostBytes);
+        this.records = new RecordSplitter(how.pieces(), maxBytes);
         this.reader = how.reader().get();
         this.workers = workers;
         this.side = side;

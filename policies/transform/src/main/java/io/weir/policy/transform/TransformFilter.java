@@ -40,7 +40,7 @@ public final class TransformFilter implements Filter {
     private final Transform.@Nullable Request request;
     private final Transform.@Nullable Response response;
     private final List<BodyEdits> edits;
-    private final int mostBytes;
+    private final int maxBytes;
     private final BoundedWork workers;
     private final RequestBodyConverter bodies;
 
@@ -57,7 +57,7 @@ public final class TransformFilter implements Filter {
         this.response =
                 policy.response().filter(side -> !side.offer().isEmpty()).orElse(null);
         this.edits = List.copyOf(edits);
-        this.mostBytes = policy.bodyBytes();
+        this.maxBytes = policy.bodyBytes();
         this.workers = workers;
         this.bodies = new RequestBodyConverter(policy.bodyBytes(), workers);
     }
@@ -95,7 +95,7 @@ public final class TransformFilter implements Filter {
         }
         boolean head = exchange.head().method() == Method.HEAD;
         String id = exchange.requestId();
-        exchange.response().translate(() -> new AnswerConversion(plan, head, mostBytes, workers, id));
+        exchange.response().translate(() -> new AnswerConversion(plan, head, maxBytes, workers, id));
         exchange.response().decode(Long.MAX_VALUE); // converted bodies have their own limit; others need none
         return null;
     }

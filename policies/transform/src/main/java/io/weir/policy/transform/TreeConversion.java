@@ -22,7 +22,7 @@ import java.util.Optional;
 record TreeConversion(Codec from, String charset, List<BodyEdit> edits, Codec to, String contentType)
         implements Conversion {
     @Override
-    public int mostOnLoop() {
+    public int maxOnLoop() {
         return edits.stream().anyMatch(BodyEdit::isExpensive) ? -1 : SMALL;
     }
 

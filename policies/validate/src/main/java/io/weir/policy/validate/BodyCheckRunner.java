@@ -20,17 +20,17 @@ final class BodyCheckRunner {
     private static final long STEPS_PER_BYTE = 8;
 
     private final BoundedWork workers;
-    private final int mostBytes;
+    private final int maxBytes;
 
-    /** @param mostBytes larger bodies are rejected */
-    BodyCheckRunner(BoundedWork workers, int mostBytes) {
+    /** @param maxBytes larger bodies are rejected */
+    BodyCheckRunner(BoundedWork workers, int maxBytes) {
         this.workers = workers;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
     }
 
     /** Collects and checks the body, and returns the filter's outcome. */
     Filter.Outcome check(FilterContext exchange, BodyCheck check) {
-        Filter.Outcome collected = exchange.body().collect(mostBytes, () -> {
+        Filter.Outcome collected = exchange.body().collect(maxBytes, () -> {
             Filter.Outcome outcome = checkCollected(exchange, check);
             if (outcome != Filter.Outcome.WAIT) {
                 exchange.resume(outcome);
@@ -71,9 +71,9 @@ final class BodyCheckRunner {
         /**
          * Returns null if valid, and {@link ValidationProblems#TOO_COSTLY} if the step budget runs out.
          *
-         * @param mostSteps see {@link ValidationBudget}
+         * @param maxSteps see {@link ValidationBudget}
          */
         @Nullable
-        Problem check(byte[] body, long mostSteps);
+        Problem check(byte[] body, long maxSteps);
     }
 }

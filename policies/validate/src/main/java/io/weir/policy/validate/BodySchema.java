@@ -21,8 +21,8 @@ final class BodySchema {
 
     /** The validation errors, empty if valid; null if the step budget runs out. */
     @Nullable
-    List<Fault> check(JsonNode value, long mostSteps) {
-        ValidationBudget steps = new ValidationBudget(mostSteps, MAX_FAULTS);
+    List<Fault> check(JsonNode value, long maxSteps) {
+        ValidationBudget steps = new ValidationBudget(maxSteps, MAX_FAULTS);
         boolean ended = steps.run(() -> schema.validate(steps, value));
         return ended
                 ? steps.found().stream()

@@ -214,7 +214,7 @@ final class ContentReader {
         record Member(boolean array, Set<String> types) {}
 
         @Override
-        public @Nullable Problem check(byte[] body, long mostSteps) {
+        public @Nullable Problem check(byte[] body, long maxSteps) {
             ObjectNode form = JsonNodeFactory.instance.objectNode();
             String text = new String(body, StandardCharsets.ISO_8859_1);
             if (JsonEncoding.isSentAsForm(text)) {
@@ -226,7 +226,7 @@ final class ContentReader {
                     return problem;
                 }
             }
-            return JsonCheck.validate(form, schema, mostSteps);
+            return JsonCheck.validate(form, schema, maxSteps);
         }
 
         private @Nullable Problem add(ObjectNode form, QueryParameter field) {

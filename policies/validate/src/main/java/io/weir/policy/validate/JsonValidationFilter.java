@@ -61,19 +61,19 @@ final class JsonValidationFilter implements Filter {
      */
     record JsonCheck(JsonLimits limits, @Nullable BodySchema schema) implements BodyCheck {
         @Override
-        public @Nullable Problem check(byte[] body, long mostSteps) {
+        public @Nullable Problem check(byte[] body, long maxSteps) {
             BodySchema wanted = schema;
             BoundedJsonParser.Result read = BoundedJsonParser.read(body, limits, wanted != null);
             JsonNode tree = read.tree();
             if (wanted == null || tree == null) {
                 return read.refused();
             }
-            return validate(tree, wanted, mostSteps);
+            return validate(tree, wanted, maxSteps);
         }
 
         /** Null if the value is valid. */
-        static @Nullable Problem validate(JsonNode tree, BodySchema schema, long mostSteps) {
-            List<Fault> faults = schema.check(tree, mostSteps);
+        static @Nullable Problem validate(JsonNode tree, BodySchema schema, long maxSteps) {
+            List<Fault> faults = schema.check(tree, maxSteps);
             if (faults == null) {
                 return ValidationProblems.TOO_COSTLY;
             }

@@ -21,7 +21,7 @@ final class ValidateReader {
     private ValidateReader() {}
 
     static Validation read(String name, MappingReader fields) {
-        int most = (int) NumberFields.size(fields, "max-body", Validation.BODY_BYTES, MIN_BODY, MAX_BODY);
+        int max = (int) NumberFields.size(fields, "max-body", Validation.BODY_BYTES, MIN_BODY, MAX_BODY);
         JsonLimits json = fields.child("json", "a mapping such as { max-depth: 20 }, or {}")
                 .map(ValidateReader::limits)
                 .orElse(JsonLimits.DEFAULT);
@@ -39,7 +39,7 @@ final class ValidateReader {
         }
         fields.reserved("responses").end();
         oneContract(fields);
-        return new Validation(name, most, json, schema.or(() -> openapi));
+        return new Validation(name, max, json, schema.or(() -> openapi));
     }
 
     private static void oneContract(MappingReader fields) {

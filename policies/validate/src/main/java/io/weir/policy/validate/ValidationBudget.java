@@ -35,16 +35,16 @@ final class ValidationBudget extends ExecutionContext {
             .formatAssertionsEnabled(false)
             .build();
 
-    private final int mostErrors;
+    private final int maxErrors;
     private final List<Error> found = new ArrayList<>();
     private final CountedAnnotations annotations = new CountedAnnotations(this);
     private long left;
     private int depth;
 
-    ValidationBudget(long steps, int mostErrors) {
+    ValidationBudget(long steps, int maxErrors) {
         super(CONFIG);
         this.left = steps;
-        this.mostErrors = mostErrors;
+        this.maxErrors = maxErrors;
         setErrors(found);
     }
 
@@ -122,7 +122,7 @@ final class ValidationBudget extends ExecutionContext {
             throw new TooCostly();
         }
         super.addError(error);
-        if (!within && found.size() >= mostErrors) {
+        if (!within && found.size() >= maxErrors) {
             throw new ErrorLimitReached();
         }
     }

@@ -12,14 +12,14 @@ public final class HeapBudget {
 
     private static final int PART = 4;
 
-    private final long most = Runtime.getRuntime().maxMemory() / PART;
+    private final long max = Runtime.getRuntime().maxMemory() / PART;
     private final AtomicLong taken = new AtomicLong();
 
     private HeapBudget() {}
 
     /** Reserves the bytes; returns false if they do not fit. */
     public boolean tryReserve(long bytes) {
-        if (taken.addAndGet(bytes) <= most) {
+        if (taken.addAndGet(bytes) <= max) {
             return true;
         }
         taken.addAndGet(-bytes);
@@ -33,7 +33,7 @@ public final class HeapBudget {
 
     /** If false, work that would allocate more must wait or be rejected. */
     public boolean hasRoom() {
-        return taken.get() < most;
+        return taken.get() < max;
     }
 
     public void release(long bytes) {

@@ -33,8 +33,8 @@ public final class IpAddress {
         }
     }
 
-    /** Parses 0 to {@code most} without leading zeros; -1 if invalid. */
-    public static int number(String text, int most) {
+    /** Parses 0 to {@code max} without leading zeros; -1 if invalid. */
+    public static int number(String text, int max) {
         if (text.isEmpty() || text.length() > 5 || text.length() > 1 && text.charAt(0) == '0') {
             return -1;
         }
@@ -46,7 +46,7 @@ public final class IpAddress {
             }
             value = value * 10 + digit;
         }
-        return value <= most ? value : -1;
+        return value <= max ? value : -1;
     }
 
     public static byte @Nullable [] v4(String text) {

@@ -41,8 +41,8 @@ public final class Utf8 {
     }
 
     private static boolean isSecond(int first, int second) {
-        int least = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80;
-        int most = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
-        return second >= least && second <= most;
+        int min = first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80;
+        int max = first == 0xed ? 0x9f : first == 0xf4 ? 0x8f : 0xbf;
+        return second >= min && second <= max;
     }
 }

@@ -102,12 +102,12 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
 
             private final int first;
             private final int count;
-            private final int most;
+            private final int max;
 
-            Size(int first, int count, int most) {
+            Size(int first, int count, int max) {
                 this.first = first;
                 this.count = count;
-                this.most = most;
+                this.max = max;
             }
         }
 
@@ -116,7 +116,7 @@ record LoginTicket(String state, String nonce, String verifier, String callback,
         /** @param returnTo the page to return to */
         String next(String returnTo) {
             for (Size size : Size.values()) {
-                if (returnTo.length() <= size.most) {
+                if (returnTo.length() <= size.max) {
                     int slot = size.first + Math.floorMod(next.getAndIncrement(), size.count);
                     return "login-" + (char) ('0' + slot / 10) + (char) ('0' + slot % 10)
                             + Randoms.text(RANDOM_LENGTH).substring(0, RANDOM_LENGTH);

@@ -54,7 +54,7 @@ final class ProviderClient {
                         call.fields(),
                         call.body(),
                         call.timeout(),
-                        call.mostBytes(),
+                        call.maxBytes(),
                         those)));
     }
 

@@ -87,12 +87,12 @@ class LeaseUseTest {
         return times.stream().filter(at -> at >= from && at < to).count();
     }
 
-    /** The longest run of slots with fewer than {@code least} each. */
-    private static long longestShortage(List<Long> times, long from, long to, double least) {
+    /** The longest run of slots with fewer than {@code min} each. */
+    private static long longestShortage(List<Long> times, long from, long to, double min) {
         long longest = 0;
         long run = 0;
         for (long at = from; at + SLOT <= to; at += SLOT) {
-            run = between(times, at, at + SLOT) < least ? run + SLOT : 0;
+            run = between(times, at, at + SLOT) < min ? run + SLOT : 0;
             longest = Math.max(longest, run);
         }
         return longest;

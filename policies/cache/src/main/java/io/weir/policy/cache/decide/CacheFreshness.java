@@ -20,10 +20,10 @@ public final class CacheFreshness {
     /**
      * Policy defaults for responses without explicit freshness.
      *
-     * @param mostHeuristic 0 disables heuristic freshness
+     * @param maxHeuristic 0 disables heuristic freshness
      * @param negative the lifetime of error responses
      */
-    public record Defaults(long mostHeuristic, long negative) {}
+    public record Defaults(long maxHeuristic, long negative) {}
 
     /** §4.2.1. {@code responseTime} replaces a missing date. */
     public static long lifetime(
@@ -50,7 +50,7 @@ public final class CacheFreshness {
             return 0;
         }
         long unchanged = Math.max(0, date - times.lastModified());
-        return Math.min(defaults.mostHeuristic(), unchanged / HEURISTIC_PART);
+        return Math.min(defaults.maxHeuristic(), unchanged / HEURISTIC_PART);
     }
 
     /**

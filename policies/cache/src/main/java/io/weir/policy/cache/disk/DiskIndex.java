@@ -117,14 +117,14 @@ public final class DiskIndex {
             return true;
         }
 
-        private void rebuild(int size, long least) {
+        private void rebuild(int size, long min) {
             long[] oldHashes = hashes;
             long[] oldPlaces = places;
             hashes = new long[size];
             places = filled(size);
             count = 0;
             for (int i = 0; i < oldHashes.length; i++) {
-                if (oldPlaces[i] != NONE && oldPlaces[i] >= least) {
+                if (oldPlaces[i] != NONE && oldPlaces[i] >= min) {
                     int at = find(oldHashes[i]);
                     hashes[at] = oldHashes[i];
                     places[at] = oldPlaces[i];

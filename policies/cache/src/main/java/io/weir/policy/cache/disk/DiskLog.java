@@ -37,7 +37,7 @@ public final class DiskLog implements AutoCloseable {
     private static final int PLACE_BITS = 32;
 
     private final Path folder;
-    private final long mostBytes;
+    private final long maxBytes;
     private final long segmentBytes;
     private final FileChannel lockFile;
     private final Map<Integer, Segment> byNumber = new ConcurrentHashMap<>();
@@ -54,10 +54,10 @@ public final class DiskLog implements AutoCloseable {
         void found(int kind, byte[] meta, long place) throws IOException;
     }
 
-    private DiskLog(Path folder, long mostBytes, FileChannel lockFile) {
+    private DiskLog(Path folder, long maxBytes, FileChannel lockFile) {
         this.folder = folder;
-        this.mostBytes = mostBytes;
-        this.segmentBytes = Math.max(MIN_SIZE, Math.min(MAX_SIZE, mostBytes / SEGMENTS));
+        this.maxBytes = maxBytes;
+        this.segmentBytes = Math.max(MIN_SIZE, Math.min(MAX_SIZE, maxBytes / SEGMENTS));
         this.lockFile = lockFile;
     }
 
@@ -66,7 +66,7 @@ public final class DiskLog implements AutoCloseable {
      *
      * @throws IOException also if it is already locked
      */
-    public static DiskLog open(Path folder, long mostBytes) throws IOException {
+    public static DiskLog open(Path folder, long maxBytes) throws IOException {
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         FileChannel lockFile = FileChannel.open(
@@ -83,7 +83,7 @@ public final class DiskLog implements AutoCloseable {
             lockFile.close();
             throw new IOException(folder + " is in use by another node");
         }
-        return new DiskLog(folder, mostBytes, lockFile);
+        return new DiskLog(folder, maxBytes, lockFile);
     }
 
     private List<Integer> numbers() throws IOException {
@@ -164,7 +164,7 @@ public final class DiskLog implements AutoCloseable {
         if (segment == null || !begun || segment.length() + length > segmentBytes && segment.length() > 0) {
             segment = begin();
         }
-        while (bytes.get() + length > mostBytes && inOrder.size() > 1) {
+        while (bytes.get() + length > maxBytes && inOrder.size() > 1) {
             dropOldest();
         }
         bytes.addAndGet(length);
@@ -246,7 +246,7 @@ public final class DiskLog implements AutoCloseable {
 
     /** The maximum record size. */
     public long maxRecordBytes() {
-        return mostBytes / 4;
+        return maxBytes / 4;
     }
 
     @Override

@@ -77,11 +77,11 @@ public final class ChunkedSlabBody implements StoredBody {
     }
 
     @Override
-    public ByteBuffer from(long position, int most) {
+    public ByteBuffer from(long position, int max) {
         int piece = (int) (position / pieceBytes);
         int offset = (int) (position % pieceBytes);
         int there = (int) Math.min(pieceBytes - offset, length - position);
-        return slabs.slab(blocks[piece]).slice(SlabAllocator.at(blocks[piece]) + offset, Math.min(most, there));
+        return slabs.slab(blocks[piece]).slice(SlabAllocator.at(blocks[piece]) + offset, Math.min(max, there));
     }
 
     @Override

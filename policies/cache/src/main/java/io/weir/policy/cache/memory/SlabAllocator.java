@@ -27,7 +27,7 @@ public final class SlabAllocator {
     private static final Logger LOG = LoggerFactory.getLogger(SlabAllocator.class);
 
     private final int slabBytes;
-    private final int mostSlabs;
+    private final int maxSlabs;
     private final FreeBlocks free = new FreeBlocks(this);
     private volatile @Nullable ByteBuffer[] slabs = new ByteBuffer[8];
     private int slabCount;
@@ -35,10 +35,10 @@ public final class SlabAllocator {
     private boolean full;
     private long used;
 
-    /** @param most the total capacity in bytes; at least 64 KiB */
-    public SlabAllocator(long most) {
-        slabBytes = (int) Math.max(MIN_SLAB, Math.min(MAX_SLAB, most / SLABS_AT_LEAST & -1024));
-        mostSlabs = (int) Math.min(Integer.MAX_VALUE / 2, Math.max(1, most / slabBytes));
+    /** @param max the total capacity in bytes; at least 64 KiB */
+    public SlabAllocator(long max) {
+        slabBytes = (int) Math.max(MIN_SLAB, Math.min(MAX_SLAB, max / SLABS_AT_LEAST & -1024));
+        maxSlabs = (int) Math.min(Integer.MAX_VALUE / 2, Math.max(1, max / slabBytes));
     }
 
     /** The maximum payload of a block. */
@@ -110,7 +110,7 @@ public final class SlabAllocator {
     }
 
     private long newSlab() {
-        if (slabCount == mostSlabs) {
+        if (slabCount == maxSlabs) {
             return NONE;
         }
         ByteBuffer memory;
@@ -188,7 +188,7 @@ public final class SlabAllocator {
         }
         slabs = new ByteBuffer[8];
         free.clear();
-        slabCount = mostSlabs;
+        slabCount = maxSlabs;
         return true;
     }
 

@@ -97,7 +97,7 @@ final class FreshnessModelTest {
         return date.subtract(BigInteger.valueOf(times.lastModified()))
                 .max(BigInteger.ZERO)
                 .divide(BigInteger.TEN)
-                .min(BigInteger.valueOf(DEFAULTS.mostHeuristic()));
+                .min(BigInteger.valueOf(DEFAULTS.maxHeuristic()));
     }
 
     @Test
@@ -119,8 +119,8 @@ final class FreshnessModelTest {
         if (asked.has("no-cache") || stored.has("no-cache")) {
             return false;
         }
-        BigInteger mostAge = asked.least("max-age");
-        if (mostAge != null && (mostAge.signum() == 0 || age.compareTo(mostAge) > 0)) {
+        BigInteger maxAge = asked.least("max-age");
+        if (maxAge != null && (maxAge.signum() == 0 || age.compareTo(maxAge) > 0)) {
             return false;
         }
         List<BigInteger> wanted = asked.words().stream()
@@ -138,8 +138,8 @@ final class FreshnessModelTest {
             return false;
         }
         BigInteger staleness = left.negate();
-        BigInteger mostStale = asked.least("max-stale");
-        if (mostStale != null && staleness.compareTo(mostStale) <= 0) {
+        BigInteger maxStale = asked.least("max-stale");
+        if (maxStale != null && staleness.compareTo(maxStale) <= 0) {
             return true;
         }
         BigInteger refreshing = stored.least("stale-while-revalidate");

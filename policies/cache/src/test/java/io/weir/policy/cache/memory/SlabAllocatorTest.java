@@ -29,8 +29,8 @@ final class SlabAllocatorTest {
     }
 
     private static int size(Random random, SlabAllocator slabs) {
-        int most = random.nextInt(10) == 0 ? slabs.largestBlock() : 600;
-        return 1 + random.nextInt(most);
+        int max = random.nextInt(10) == 0 ? slabs.largestBlock() : 600;
+        return 1 + random.nextInt(max);
     }
 
     /** Blocks that are taken never share a byte, whatever was taken and given back before. */

@@ -71,12 +71,12 @@ public record GraphqlSelection(List<Field> fields, List<Fragment> fragments) {
          * @param standing item counts from variable defaults, by name
          */
         long of(Variables given, Map<String, Long> standing) {
-            long most = fixed;
+            long max = fixed;
             for (Variable variable : variables) {
                 long items = given.items(variable);
-                most = Math.max(most, items < 0 ? standing.getOrDefault(variable.name(), 1L) : items);
+                max = Math.max(max, items < 0 ? standing.getOrDefault(variable.name(), 1L) : items);
             }
-            return Math.max(1, most);
+            return Math.max(1, max);
         }
     }
 }

@@ -147,7 +147,7 @@ public final class CsvCodec implements Codec {
 
         private long namesLength;
         private long named;
-        private long mostNamed = MAX_NAMED;
+        private long maxNamed = MAX_NAMED;
         private int line = 1;
 
         CsvItems(Transform.Csv form) {
@@ -157,7 +157,7 @@ public final class CsvCodec implements Codec {
 
         @Override
         public List<JsonNode> read(byte[] piece) throws BodyFault {
-            mostNamed += (long) MAX_NAME_EXPANSION * piece.length;
+            maxNamed += (long) MAX_NAME_EXPANSION * piece.length;
             return objects(names.isEmpty() ? XmlCharsets.decode(piece, "") : TextBytes.utf8(piece, ""));
         }
 
@@ -180,9 +180,9 @@ public final class CsvCodec implements Codec {
                     throw TreeBuilder.tooMany();
                 }
                 named += namesLength;
-                if (named > mostNamed) {
+                if (named > maxNamed) {
                     throw BodyFault.malformed(
-                            "The column names have more than " + mostNamed + " characters over all records");
+                            "The column names have more than " + maxNamed + " characters over all records");
                 }
                 objects.add(object(values));
             }
@@ -242,16 +242,16 @@ public final class CsvCodec implements Codec {
         private static final class CsvRecords {
             private final String text;
             private final char delimiter;
-            private final int mostFields;
+            private final int maxFields;
             private int at;
             private int line;
             private int begun;
 
             /** @param line the 1-based line number of the text's start */
-            CsvRecords(String text, char delimiter, int mostFields, int line) {
+            CsvRecords(String text, char delimiter, int maxFields, int line) {
                 this.text = text;
                 this.delimiter = delimiter;
-                this.mostFields = mostFields;
+                this.maxFields = maxFields;
                 this.line = line;
                 this.begun = line;
             }
@@ -274,8 +274,8 @@ public final class CsvCodec implements Codec {
                 boolean more = true;
                 while (more) {
                     fields.add(at < text.length() && text.charAt(at) == '"' ? quoted() : plain());
-                    if (fields.size() > mostFields) {
-                        throw BodyFault.malformed("A record has more than " + mostFields + " fields");
+                    if (fields.size() > maxFields) {
+                        throw BodyFault.malformed("A record has more than " + maxFields + " fields");
                     }
                     more = at < text.length() && text.charAt(at) == delimiter;
                     if (more) {

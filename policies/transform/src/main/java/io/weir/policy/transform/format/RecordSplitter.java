@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordSplitter {
     private final Form form;
-    private final int mostBytes;
+    private final int maxBytes;
     private byte[] buffer = new byte[1024];
     private int start;
     private int end;
@@ -44,10 +44,10 @@ public final class RecordSplitter {
         CLOSED
     }
 
-    /** @param mostBytes the size limit of a piece */
-    public RecordSplitter(Form form, int mostBytes) {
+    /** @param maxBytes the size limit of a piece */
+    public RecordSplitter(Form form, int maxBytes) {
         this.form = form;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         state = form == Form.LINES ? State.ITEM : State.BEGIN;
     }
 
@@ -79,7 +79,7 @@ public final class RecordSplitter {
                 return text;
             }
         }
-        if (end - start > mostBytes) {
+        if (end - start > maxBytes) {
             throw tooLong();
         }
         return null;
@@ -108,7 +108,7 @@ public final class RecordSplitter {
     private byte[] cut(int to) throws BodyFault {
         int from = start;
         start = at;
-        if (to - from > mostBytes) {
+        if (to - from > maxBytes) {
             throw tooLong();
         }
         return Arrays.copyOfRange(buffer, from, to);

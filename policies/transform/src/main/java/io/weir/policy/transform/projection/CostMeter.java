@@ -123,8 +123,8 @@ final class CostMeter {
     }
 
     /** Checks the size of the final result. */
-    void result(@Nullable Object result, long most) throws ProjectionException {
-        if (weight(result) > most) {
+    void result(@Nullable Object result, long max) throws ProjectionException {
+        if (weight(result) > max) {
             throw new ProjectionException(ProjectionException.Kind.TOO_LARGE);
         }
     }

@@ -112,13 +112,13 @@ final class ExactNumbers {
     }
 
     private static @Nullable Object extreme(@Nullable List<?> numbers, Comparator<Number> order) {
-        Number most = null;
+        Number max = null;
         for (Object number : numbers == null ? List.of() : numbers) {
-            if (most == null || order.compare((Number) number, most) > 0) {
-                most = (Number) number;
+            if (max == null || order.compare((Number) number, max) > 0) {
+                max = (Number) number;
             }
         }
-        return most;
+        return max;
     }
 
     private static @Nullable Object number(Object input, List<?> arguments, JFunction library) {

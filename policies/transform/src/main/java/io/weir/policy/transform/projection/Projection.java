@@ -85,10 +85,10 @@ public final class Projection {
      * Evaluates the expression; returns JSON null if there is no result.
      *
      * @param input not modified; its depth is already bounded
-     * @param most the approximate maximum result size in characters
+     * @param max the approximate maximum result size in characters
      * @param deepest the maximum nesting of the result
      */
-    public JsonNode project(JsonNode input, long most, int deepest) throws ProjectionException {
+    public JsonNode project(JsonNode input, long max, int deepest) throws ProjectionException {
         Jsonata pooled = idle.poll();
         Jsonata expression = pooled == null ? parse(text) : pooled;
         CostMeter meter = new CostMeter();
@@ -96,7 +96,7 @@ public final class Projection {
             Jsonata.Frame frame = expression.createFrame();
             meter.watch(frame);
             Object result = expression.evaluate(JsonataValues.of(input), frame);
-            meter.result(result, most);
+            meter.result(result, max);
             return JsonataValues.node(result, deepest);
         } catch (ProjectionException e) {
             throw e;

@@ -240,7 +240,7 @@ final class HostileBodiesTest {
 
     private static long allocated(Codec codec, byte[] body) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long least = Long.MAX_VALUE;
+        long min = Long.MAX_VALUE;
         for (int round = 0; round < 2; round++) {
             long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
             try {
@@ -248,11 +248,10 @@ final class HostileBodiesTest {
             } catch (BodyFault e) {
                 assertThat(e.problem().status()).isEqualTo(400);
             }
-            least = Math.min(
-                    least,
-                    threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before);
+            min = Math.min(
+                    min, threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before);
         }
-        return least;
+        return min;
     }
 
     @Test
