@@ -18,7 +18,7 @@ public interface ClientResponse {
     void send(int status, String contentType, byte[] body);
 
     /** Responds with a stored response. Also allowed in the calls of an {@link ResponseObserver}. */
-    void serve(ServedAnswer response);
+    void serve(ServedResponse response);
 
     /** The same with a response that may still be arriving. */
     void serve(StreamingResponse response);

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 
 /**
- * A response of known length that may still be arriving. Sent like a {@link ServedAnswer} as data arrives, to any
+ * A response of known length that may still be arriving. Sent like a {@link ServedResponse} as data arrives, to any
  * number of readers.
  *
  * @param head from the status line to the empty line, with {@code Content-Length}; shared

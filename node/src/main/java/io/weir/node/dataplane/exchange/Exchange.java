@@ -29,7 +29,7 @@ import io.weir.policy.api.PeerDirectory;
 import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RouteMatch;
-import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcCode;
@@ -396,7 +396,7 @@ public final class Exchange implements CoreContext, FilterContext.Background {
 
     /** Sends the response passed to {@code serve}. */
     void replyServed() {
-        ServedAnswer answer = response.served;
+        ServedResponse answer = response.served;
         StreamingResponse arriving = response.live;
         enter(Phase.RESPOND);
         if (arriving != null) {

@@ -4,7 +4,7 @@ import io.weir.node.filter.coding.DecompressedResponse;
 import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ResponseObserver;
-import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
@@ -31,7 +31,7 @@ final class ResponseChanges implements ClientResponse {
     WatchedAnswer watched;
 
     @Nullable
-    ServedAnswer served;
+    ServedResponse served;
 
     @Nullable
     StreamingResponse live;
@@ -89,7 +89,7 @@ final class ResponseChanges implements ClientResponse {
     }
 
     @Override
-    public void serve(ServedAnswer response) {
+    public void serve(ServedResponse response) {
         dropServed();
         served = response;
     }
@@ -100,7 +100,7 @@ final class ResponseChanges implements ClientResponse {
     }
 
     private void dropServed() {
-        ServedAnswer known = served;
+        ServedResponse known = served;
         served = null;
         if (known != null) {
             known.body().release();

@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
 import io.weir.node.dataplane.body.BodyReader;
-import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.api.StreamingResponse;
 import io.weir.protocol.grpc.GrpcCode;
@@ -53,7 +53,7 @@ final class StoredResponseSender {
     }
 
     /** Takes over the retained body and releases it once all is written. The transport retains its own slices. */
-    void start(ServedAnswer response) {
+    void start(ServedResponse response) {
         body = response.body();
         start(response.head(), response.start(), response.length());
     }

@@ -1,7 +1,7 @@
 package io.weir.policy.cache;
 
 import io.weir.policy.api.FilterContext;
-import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StoredBody;
 import io.weir.policy.cache.StoredHead.Line;
 import io.weir.policy.cache.decide.ByteRanges;
@@ -58,7 +58,7 @@ final class CacheResponder {
         if (!stored.body().retain()) {
             return false;
         }
-        ServedAnswer response = response(exchange.head(), asked, stored);
+        ServedResponse response = response(exchange.head(), asked, stored);
         if (response.body() == StoredBody.NONE) {
             stored.body().release(); // all other bodies are views that keep the reference
         }
@@ -90,21 +90,21 @@ final class CacheResponder {
         exchange.response().serve(arriving.forClient());
     }
 
-    private static ServedAnswer response(RequestHead head, CacheRequest asked, CachedResponse stored) {
+    private static ServedResponse response(RequestHead head, CacheRequest asked, CachedResponse stored) {
         StoredHead of = stored.head();
         if (asked.conditional() && of.status() == 200 && isUnchanged(head, of)) {
-            return new ServedAnswer(notModified(of));
+            return new ServedResponse(notModified(of));
         }
         if (head.method() == Method.HEAD) {
-            return new ServedAnswer(stored.headBytes());
+            return new ServedResponse(stored.headBytes());
         }
         if (asked.ranged() && of.status() == 200 && isSame(head, of)) {
-            ServedAnswer parts = RangedResponses.of(stored, CacheRequest.text(head, CacheRequest.RANGE));
+            ServedResponse parts = RangedResponses.of(stored, CacheRequest.text(head, CacheRequest.RANGE));
             if (parts != null) {
                 return parts;
             }
         }
-        return new ServedAnswer(
+        return new ServedResponse(
                 stored.headBytes(), stored.body(), 0, stored.body().length());
     }
 
@@ -197,7 +197,7 @@ final class CacheResponder {
         private RangedResponses() {}
 
         /** Null if the full response should be sent. */
-        static @Nullable ServedAnswer of(CachedResponse stored, String asked) {
+        static @Nullable ServedResponse of(CachedResponse stored, String asked) {
             long whole = stored.body().length();
             ByteRanges ranges = ByteRanges.parse(asked, whole);
             return switch (ranges.kind()) {
@@ -210,7 +210,7 @@ final class CacheResponder {
             };
         }
 
-        private static ServedAnswer unsatisfiable(CachedResponse stored, long whole) {
+        private static ServedResponse unsatisfiable(CachedResponse stored, long whole) {
             List<Line> lines = new ArrayList<>();
             for (Line line : stored.head().lines()) {
                 if (KEPT_IN_416.stream().anyMatch(line::is)) {
@@ -219,7 +219,7 @@ final class CacheResponder {
             }
             lines.add(new Line("Content-Range", "bytes */" + whole));
             lines.add(new Line("Content-Length", "0"));
-            return new ServedAnswer(StoredHead.bytes(416, "Range Not Satisfiable", lines));
+            return new ServedResponse(StoredHead.bytes(416, "Range Not Satisfiable", lines));
         }
 
         private static List<Line> without(CachedResponse stored, String... names) {
@@ -240,16 +240,16 @@ final class CacheResponder {
             return "bytes " + part.start() + "-" + (part.end() - 1) + "/" + whole;
         }
 
-        private static ServedAnswer one(CachedResponse stored, ByteRanges.Part part, long whole) {
+        private static ServedResponse one(CachedResponse stored, ByteRanges.Part part, long whole) {
             List<Line> lines = without(stored, "content-length");
             lines.add(new Line("Content-Range", contentRange(part, whole)));
             lines.add(new Line("Content-Length", Long.toString(part.length())));
-            return new ServedAnswer(
+            return new ServedResponse(
                     StoredHead.bytes(206, "Partial Content", lines), stored.body(), part.start(), part.length());
         }
 
         /** Overlapping ranges are already merged, so the total barely exceeds the full body. */
-        private static ServedAnswer several(CachedResponse stored, List<ByteRanges.Part> parts, long whole) {
+        private static ServedResponse several(CachedResponse stored, List<ByteRanges.Part> parts, long whole) {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             String boundary = "weir-%016x%016x".formatted(random.nextLong(), random.nextLong());
             String type = stored.head().header("content-type");
@@ -265,7 +265,7 @@ final class CacheResponder {
             List<Line> lines = without(stored, "content-length", "content-type");
             lines.add(new Line("Content-Type", "multipart/byteranges; boundary=" + boundary));
             lines.add(new Line("Content-Length", Long.toString(body.length())));
-            return new ServedAnswer(StoredHead.bytes(206, "Partial Content", lines), body, 0, body.length());
+            return new ServedResponse(StoredHead.bytes(206, "Partial Content", lines), body, 0, body.length());
         }
 
         private static PartsBody.Lines text(String text) {

@@ -12,7 +12,7 @@ import io.weir.policy.api.Identity;
 import io.weir.policy.api.PeerDirectory;
 import io.weir.policy.api.PeerDirectory.PeerReplyListener;
 import io.weir.policy.api.ResponseObserver;
-import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.testkit.StubContext;
 import io.weir.policy.cache.CacheStores.CachePeers;
@@ -207,7 +207,7 @@ final class PeerSimulationTest {
         private final StringBuilder fields = new StringBuilder();
         private final Consumer<Sim> answered;
         private @Nullable ResponseObserver watch;
-        private @Nullable ServedAnswer served;
+        private @Nullable ServedResponse served;
         private @Nullable StreamingResponse live;
         private @Nullable Problem denied;
         private boolean empty;
@@ -295,7 +295,7 @@ final class PeerSimulationTest {
 
         private byte[] responseHead() {
             StreamingResponse arriving = live;
-            ServedAnswer whole = served;
+            ServedResponse whole = served;
             byte[] own = arriving != null
                     ? arriving.head()
                     : whole != null ? whole.head() : "HTTP/1.1 204 No Content\r\n\r\n".getBytes(US_ASCII);
@@ -316,7 +316,7 @@ final class PeerSimulationTest {
 
         private void sendBody(Node asker, PeerReplyListener response, long position) {
             StreamingResponse arriving = live;
-            ServedAnswer whole = served;
+            ServedResponse whole = served;
             if (arriving == null) {
                 byte[] body = whole == null ? new byte[0] : copy(whole);
                 send(asker, response, () -> {
@@ -408,7 +408,7 @@ final class PeerSimulationTest {
         }
 
         @Override
-        public void serve(ServedAnswer response) {
+        public void serve(ServedResponse response) {
             served = response;
         }
 
@@ -467,7 +467,7 @@ final class PeerSimulationTest {
         });
     }
 
-    private static byte[] copy(ServedAnswer response) {
+    private static byte[] copy(ServedResponse response) {
         byte[] bytes = new byte[(int) response.length()];
         for (int done = 0; done < bytes.length; ) {
             ByteBuffer part = response.body()
@@ -540,7 +540,7 @@ final class PeerSimulationTest {
         steps.add(() -> {
             watch.onEnd();
             watch.onClose();
-            exchange.served = new ServedAnswer(head, ByteBuffer.wrap(body.getBytes(US_ASCII)), true);
+            exchange.served = new ServedResponse(head, ByteBuffer.wrap(body.getBytes(US_ASCII)), true);
             exchange.answered.accept(exchange);
         });
         steps.forEach(step -> schedule.add(() -> exchange.node.loop.execute(() -> {
@@ -560,7 +560,7 @@ final class PeerSimulationTest {
     private void read(Sim done, int floor, StringBuilder text) {
         StreamingResponse arriving = done.live;
         if (arriving == null) {
-            ServedAnswer whole = done.served;
+            ServedResponse whole = done.served;
             assertTrue(done.denied == null && !done.empty, "no answer");
             judge(done.node, new String(copy(Objects.requireNonNull(whole, "no answer")), US_ASCII), floor);
             return;

@@ -14,7 +14,7 @@ import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.RequestTranslation;
 import io.weir.policy.api.ResponseObserver;
 import io.weir.policy.api.RouteMatch;
-import io.weir.policy.api.ServedAnswer;
+import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
 import io.weir.policy.api.UpstreamRequest;
 import io.weir.protocol.grpc.GrpcWebForm;
@@ -238,7 +238,7 @@ public interface StubContext
     }
 
     @Override
-    default void serve(ServedAnswer response) {
+    default void serve(ServedResponse response) {
         throw new UnsupportedOperationException();
     }
 

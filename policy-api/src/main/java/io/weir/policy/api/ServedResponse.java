@@ -10,14 +10,14 @@ import java.nio.ByteBuffer;
  * @param start the first body byte to send
  * @param length bytes to send; 0 for HEAD and 304
  */
-public record ServedAnswer(byte[] head, StoredBody body, long start, long length) {
+public record ServedResponse(byte[] head, StoredBody body, long start, long length) {
     /** Omits the body unless {@code hasBody}. */
-    public ServedAnswer(byte[] head, ByteBuffer body, boolean hasBody) {
+    public ServedResponse(byte[] head, ByteBuffer body, boolean hasBody) {
         this(head, StoredBody.of(body), 0, hasBody ? body.remaining() : 0);
     }
 
     /** Without a body. */
-    public ServedAnswer(byte[] head) {
+    public ServedResponse(byte[] head) {
         this(head, StoredBody.NONE, 0, 0);
     }
 }
