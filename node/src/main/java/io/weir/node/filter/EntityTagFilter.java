@@ -1,8 +1,8 @@
 package io.weir.node.filter;
 
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
@@ -94,7 +94,7 @@ public final class EntityTagFilter implements Filter {
         }
     }
 
-    private record Marking(String digest) implements AnswerTranslation {
+    private record Marking(String digest) implements ResponseTranslation {
         @Override
         public void onHead(ParsedResponse head, Response to) {
             ResponseHeaderLines lines = ResponseHeaderLines.of(head);

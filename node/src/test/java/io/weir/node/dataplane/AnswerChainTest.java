@@ -9,8 +9,8 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.testkit.Await;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
@@ -32,7 +32,7 @@ final class AnswerChainTest {
     private static final String CHUNKED = "HTTP/1.1 200 OK\r\nETag: \"a\"\r\nTransfer-Encoding: chunked\r\n\r\n";
 
     /** Puts each part into brackets of its own, and says so in the head. */
-    private static class Brackets implements AnswerTranslation {
+    private static class Brackets implements ResponseTranslation {
         private final String name;
 
         Brackets(String name) {
@@ -68,10 +68,10 @@ final class AnswerChainTest {
     }
 
     @SafeVarargs
-    private static TestGateway gateway(TestBackend backend, Supplier<AnswerTranslation>... translations) {
+    private static TestGateway gateway(TestBackend backend, Supplier<ResponseTranslation>... translations) {
         return TestGateway.filtering(
                 exchange -> {
-                    for (Supplier<AnswerTranslation> translation : translations) {
+                    for (Supplier<ResponseTranslation> translation : translations) {
                         exchange.response().translate(translation);
                     }
                     return Filter.Outcome.CONTINUE;
@@ -115,7 +115,7 @@ final class AnswerChainTest {
     @Test
     void severalMayResponseLaterAlsoInTheMiddle() {
         ExecutorService others = Executors.newFixedThreadPool(2);
-        Supplier<AnswerTranslation> slow = () -> new Brackets("s") {
+        Supplier<ResponseTranslation> slow = () -> new Brackets("s") {
             @Override
             public void onData(byte[] data, Response to) {
                 Executor later = to.suspend();
@@ -143,7 +143,7 @@ final class AnswerChainTest {
     @Test
     void theEndOfOneIsTheEndOfAll() {
         AtomicInteger over = new AtomicInteger();
-        Supplier<AnswerTranslation> first = () -> new Brackets("e") {
+        Supplier<ResponseTranslation> first = () -> new Brackets("e") {
             @Override
             public void onData(byte[] data, Response to) {
                 to.body(data);
@@ -171,7 +171,7 @@ final class AnswerChainTest {
     @Test
     void whatFailsBeforeTheClientWasToldAnythingIs502AndCutsOffAfterwards() {
         AtomicInteger over = new AtomicInteger();
-        Supplier<AnswerTranslation> failing = () -> new Brackets("f") {
+        Supplier<ResponseTranslation> failing = () -> new Brackets("f") {
             @Override
             public void onHead(ParsedResponse head, Response to) {}
 
@@ -185,7 +185,7 @@ final class AnswerChainTest {
                 over.incrementAndGet();
             }
         };
-        Supplier<AnswerTranslation> late = () -> new Brackets("l") {
+        Supplier<ResponseTranslation> late = () -> new Brackets("l") {
             @Override
             public void onEnd(byte[] trailers, Response to) {
                 to.abort();
@@ -219,7 +219,7 @@ final class AnswerChainTest {
     @Test
     void aLengthThatIsNotTheBodysCutsOff() {
         for (int told : new int[] {1, 3}) {
-            Supplier<AnswerTranslation> wrong = () -> new Brackets("w") {
+            Supplier<ResponseTranslation> wrong = () -> new Brackets("w") {
                 @Override
                 public void onHead(ParsedResponse head, Response to) {
                     to.head(200, bytes("Content-Length: " + told + "\r\n"));
@@ -249,7 +249,7 @@ final class AnswerChainTest {
     void eachAttemptHasAChainOfItsOwn() {
         AtomicInteger made = new AtomicInteger();
         AtomicInteger over = new AtomicInteger();
-        Supplier<AnswerTranslation> counted = () -> {
+        Supplier<ResponseTranslation> counted = () -> {
             made.incrementAndGet();
             return new Brackets("c") {
                 @Override
@@ -279,7 +279,7 @@ final class AnswerChainTest {
     }
 
     /** One byte becomes a thousand; nobody makes more of them than the client takes. */
-    private static final class Swelling implements AnswerTranslation {
+    private static final class Swelling implements ResponseTranslation {
         private final AtomicLong made;
         private final AtomicInteger over;
         private int left;

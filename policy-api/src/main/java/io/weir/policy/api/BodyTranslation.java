@@ -3,7 +3,7 @@ package io.weir.policy.api;
 import java.util.concurrent.Executor;
 
 /**
- * A streaming transformation of a response ({@link AnswerTranslation}) or request ({@link RequestTranslation}) body.
+ * A streaming transformation of a response ({@link ResponseTranslation}) or request ({@link RequestTranslation}) body.
  * Confined to its exchange's loop. In a chain, each one's output is the next one's input. After {@link Body#end} or
  * {@link Body#abort} it receives only {@link #onClose}.
  *

@@ -30,7 +30,7 @@ public interface ClientResponse {
      * Translates the backend's response, with a new translation for each attempt. The one that was added last sees the
      * response first. WebSockets are not translated.
      */
-    void translate(Supplier<AnswerTranslation> translation);
+    void translate(Supplier<ResponseTranslation> translation);
 
     /**
      * Lets the translations added so far read the body without a content coding. A body that is malformed, or larger than

@@ -1,9 +1,9 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.filter.coding.DecompressedResponse;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ResponseObserver;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
 import io.weir.protocol.http.HeaderName;
@@ -22,7 +22,7 @@ final class ResponseChanges implements ClientResponse {
     record LocalResponse(int status, String contentType, byte[] body) {}
 
     /** The first one is nearest to the client. */
-    final List<Supplier<AnswerTranslation>> translations = new ArrayList<>(0);
+    final List<Supplier<ResponseTranslation>> translations = new ArrayList<>(0);
 
     @Nullable
     LocalResponse local;
@@ -108,7 +108,7 @@ final class ResponseChanges implements ClientResponse {
     }
 
     @Override
-    public void translate(Supplier<AnswerTranslation> translation) {
+    public void translate(Supplier<ResponseTranslation> translation) {
         translations.add(translation);
     }
 

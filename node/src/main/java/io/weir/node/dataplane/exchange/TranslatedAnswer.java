@@ -7,7 +7,7 @@ import io.weir.node.dataplane.loop.Chunks;
 import io.weir.node.dataplane.upstream.AnswerSink;
 import io.weir.node.dataplane.upstream.UpstreamFailure;
 import io.weir.node.dataplane.upstream.UpstreamStream;
-import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class TranslatedAnswer implements AnswerSink, TranslationChain.Outlet {
     private boolean complete;
 
     TranslatedAnswer(
-            Exchange exchange, Forwarder to, UpstreamStream from, List<Supplier<AnswerTranslation>> translations) {
+            Exchange exchange, Forwarder to, UpstreamStream from, List<Supplier<ResponseTranslation>> translations) {
         this.exchange = exchange;
         this.to = to;
         this.from = from;

@@ -1,9 +1,9 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.dataplane.exchange.ResponseHeadWriter.ReasonPhrases;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BodyTranslation;
 import io.weir.policy.api.RequestTranslation;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** One translation in a chain, with its queued input. One body; confined to its loop. */
-final class TranslationStage implements AnswerTranslation.Response, RequestTranslation.Request {
+final class TranslationStage implements ResponseTranslation.Response, RequestTranslation.Request {
     private final TranslationChain chain;
     private final BodyTranslation<? super TranslationStage> translation;
 
@@ -40,7 +40,7 @@ final class TranslationStage implements AnswerTranslation.Response, RequestTrans
     /** Delivers the response head immediately, since nothing can be queued before it. */
     void deliverHead(ParsedResponse head) {
         busy = true;
-        ((AnswerTranslation) translation).onHead(head, this);
+        ((ResponseTranslation) translation).onHead(head, this);
     }
 
     /** Queues input. */

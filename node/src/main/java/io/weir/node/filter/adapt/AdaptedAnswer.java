@@ -9,8 +9,8 @@ import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonEncoding;
 import io.weir.config.model.Api;
 import io.weir.node.filter.rewrite.ResponseHeaders;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.Problem;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Translates a response from the backend's version to the client's. JSON bodies that rules need are buffered; all
  * others are streamed.
  */
-final class AdaptedAnswer implements AnswerTranslation {
+final class AdaptedAnswer implements ResponseTranslation {
     private static final Problem BAD_RESPONSE = Problem.of(502, "bad-answer", "Invalid upstream response");
 
     private final AdaptedVersion version;

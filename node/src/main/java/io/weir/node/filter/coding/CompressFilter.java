@@ -5,9 +5,9 @@ import io.weir.config.model.CodingPolicy;
 import io.weir.config.model.ContentCoding;
 import io.weir.config.model.Route.Action;
 import io.weir.node.decide.coding.AcceptEncoding;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.HeaderName;
 import io.weir.protocol.http.Method;
 import io.weir.protocol.http.ParsedResponse;
@@ -117,7 +117,7 @@ public final class CompressFilter implements Filter {
      * Compresses a response, flushing after each chunk so that nothing is delayed. Passes it through if it is already
      * encoded or partial, or if the client accepts no coding.
      */
-    private static final class CompressedResponse implements AnswerTranslation {
+    private static final class CompressedResponse implements ResponseTranslation {
         private static final byte[] NOTHING = {};
         private static final String ACCEPT_ENCODING = "Accept-Encoding";
 

@@ -2,7 +2,7 @@ package io.weir.node.filter.coding;
 
 import io.weir.config.model.ContentCoding;
 import io.weir.node.filter.coding.Decompressor.ContentCodingException;
-import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
 import java.util.Arrays;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Decompresses a backend response for translations that read it. Malformed or oversized content aborts the response,
  * with a 502 if nothing has been sent yet.
  */
-public final class DecompressedResponse implements AnswerTranslation {
+public final class DecompressedResponse implements ResponseTranslation {
 
     private final long maxBytes;
     private final boolean isHead;

@@ -3,8 +3,8 @@ package io.weir.node.filter.rewrite;
 import io.weir.config.model.RewritePolicy.AnswerEdits;
 import io.weir.config.model.RewritePolicy.Statuses;
 import io.weir.node.filter.rewrite.RewriteFilter.HeaderRewrites;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.support.CompiledTemplate;
 import io.weir.policy.api.support.CompiledTemplate.TemplateValueException;
 import io.weir.protocol.http.ParsedResponse;
@@ -93,8 +93,8 @@ final class ResponseRewrites {
         }
 
         /** Rewrites the head; the body passes as it comes. */
-        AnswerTranslation begin() {
-            return new AnswerTranslation() {
+        ResponseTranslation begin() {
+            return new ResponseTranslation() {
                 @Override
                 public void onHead(ParsedResponse head, Response to) {
                     rewrite(head, to);
@@ -112,7 +112,7 @@ final class ResponseRewrites {
             };
         }
 
-        private void rewrite(ParsedResponse head, AnswerTranslation.Response to) {
+        private void rewrite(ParsedResponse head, ResponseTranslation.Response to) {
             ResponseHeaders headers = ResponseHeaders.of(head);
             int status = head.status();
             for (int i = 0; i < rules.length; i++) {

@@ -9,8 +9,8 @@ import io.weir.node.testkit.TestBackend;
 import io.weir.node.testkit.TestGateway;
 import io.weir.node.testkit.WireClient;
 import io.weir.node.testkit.WireMessage;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import io.weir.protocol.http.ResponseHeaderLines;
 import java.io.ByteArrayOutputStream;
@@ -36,7 +36,7 @@ final class DecompressedResponseTest {
     private TestGateway gateway;
 
     /** Reads all before it says anything, as most do. */
-    private static final class Length implements AnswerTranslation {
+    private static final class Length implements ResponseTranslation {
         private final ByteArrayOutputStream all = new ByteArrayOutputStream();
         private String head = "";
 

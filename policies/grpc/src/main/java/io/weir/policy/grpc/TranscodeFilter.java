@@ -5,11 +5,11 @@ import com.google.protobuf.Message;
 import io.weir.config.json.BoundedJsonParser;
 import io.weir.config.json.JsonLimits;
 import io.weir.config.model.Route.Rewrite;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
 import io.weir.policy.api.ConfigFiles;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.StagingException;
 import io.weir.policy.api.support.ContentEncoding;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
@@ -269,7 +269,7 @@ public final class TranscodeFilter implements Filter {
         }
 
         /** @param workers serialize large messages */
-        AnswerTranslation response(
+        ResponseTranslation response(
                 MethodBinding binding, JsonStreamFormat form, String requestId, BoundedWork workers) {
             return new TranscodedResponse(binding, responses, maxBytes, form, requestId, workers);
         }

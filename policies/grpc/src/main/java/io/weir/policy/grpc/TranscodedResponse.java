@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.grpc.BindingReader.MethodBinding;
 import io.weir.policy.grpc.MessageWriter.UnrepresentableException;
 import io.weir.protocol.grpc.GrpcCode;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Translates a gRPC response to JSON: a unary message whole, a stream message by message, an error as a problem. The
  * head is delayed until a message or status arrives, so that errors get an HTTP status.
  */
-final class TranscodedResponse implements AnswerTranslation {
+final class TranscodedResponse implements ResponseTranslation {
     /** Takes about a millisecond on the loop. Larger unary messages go to a worker; streamed ones never do. */
     private static final int SMALL = 32 * 1024;
 

@@ -1,8 +1,8 @@
 package io.weir.policy.grpc;
 
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.Filter;
 import io.weir.policy.api.FilterContext;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.grpc.GrpcCode;
 import io.weir.protocol.grpc.GrpcMessage;
 import io.weir.protocol.grpc.GrpcWebForm;
@@ -45,7 +45,7 @@ public final class WebCallFilter implements Filter {
      * A gRPC-Web response (PROTOCOL-WEB). Messages pass through and trailers become a final frame, even without a
      * message, because browsers expose few headers and no trailers. In text mode each part is a complete Base64 chunk.
      */
-    static final class WebResponse implements AnswerTranslation {
+    static final class WebResponse implements ResponseTranslation {
         private static final int OK = 200;
 
         private final GrpcWebForm form;

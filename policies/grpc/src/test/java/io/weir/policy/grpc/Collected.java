@@ -2,7 +2,7 @@ package io.weir.policy.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.policy.api.AnswerTranslation;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.protocol.http.ParsedResponse;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** What a translation says, held against the order in which it may. */
-final class Collected implements AnswerTranslation.Response {
+final class Collected implements ResponseTranslation.Response {
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private int status;
     private String lines = "";

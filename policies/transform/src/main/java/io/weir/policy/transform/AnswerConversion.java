@@ -1,7 +1,7 @@
 package io.weir.policy.transform;
 
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.BoundedWork;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.support.ProblemText;
 import io.weir.policy.transform.format.BodyFault;
 import io.weir.protocol.http.HeaderTable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Converts a backend response to the client's format. Buffering lets errors be reported by status. Responses already in
  * that format, or in an unknown one, pass through.
  */
-final class AnswerConversion implements AnswerTranslation {
+final class AnswerConversion implements ResponseTranslation {
     private final ConversionPlan plan;
     private final boolean head;
     private final int maxBytes;

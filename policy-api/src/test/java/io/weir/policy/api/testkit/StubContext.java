@@ -1,6 +1,5 @@
 package io.weir.policy.api.testkit;
 
-import io.weir.policy.api.AnswerTranslation;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ClientTls;
 import io.weir.policy.api.DenialReason;
@@ -13,6 +12,7 @@ import io.weir.policy.api.RequestBody;
 import io.weir.policy.api.RequestIdHeader;
 import io.weir.policy.api.RequestTranslation;
 import io.weir.policy.api.ResponseObserver;
+import io.weir.policy.api.ResponseTranslation;
 import io.weir.policy.api.RouteMatch;
 import io.weir.policy.api.ServedResponse;
 import io.weir.policy.api.StreamingResponse;
@@ -253,7 +253,7 @@ public interface StubContext
     }
 
     @Override
-    default void translate(Supplier<AnswerTranslation> translation) {
+    default void translate(Supplier<ResponseTranslation> translation) {
         throw new UnsupportedOperationException();
     }
 

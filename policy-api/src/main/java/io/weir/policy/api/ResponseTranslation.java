@@ -3,7 +3,7 @@ package io.weir.policy.api;
 import io.weir.protocol.http.ParsedResponse;
 
 /** Transforms the upstream response of one attempt; see {@link FilterContext#translateAnswer}. */
-public interface AnswerTranslation extends BodyTranslation<AnswerTranslation.Response> {
+public interface ResponseTranslation extends BodyTranslation<ResponseTranslation.Response> {
     /**
      * Receives the head. Responses to HEAD, 204 and 304 then end without data, and any body output is dropped.
      *
@@ -22,7 +22,7 @@ public interface AnswerTranslation extends BodyTranslation<AnswerTranslation.Res
 
         /**
          * Call instead of {@link #head} to pass the whole body and trailers through unchanged. The translation then
-         * receives only {@link AnswerTranslation#onOver}. Free if every stage of a chain does this on receiving the
+         * receives only {@link ResponseTranslation#onOver}. Free if every stage of a chain does this on receiving the
          * head.
          */
         void passThrough(int status, byte[] lines);
